@@ -32,11 +32,5 @@
       <groupId>dev.balsa</groupId>
       <artifactId>balsa-simulator</artifactId>
     </dependency>
-    <!-- Only the random workload needs it, and the tests of balsa-client choose their own protobuf version. -->
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java-util</artifactId>
-      <optional>true</optional>
-    </dependency>
   </dependencies>
 </project>

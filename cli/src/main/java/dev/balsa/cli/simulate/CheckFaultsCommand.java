@@ -9,7 +9,6 @@ import dev.balsa.faults.MemberCommand;
 import dev.balsa.faults.history.CheckResult;
 import dev.balsa.faults.history.Checkers;
 import dev.balsa.faults.history.History;
-import dev.balsa.faults.random.RandomWorkload;
 import dev.balsa.faults.run.Fault;
 import dev.balsa.faults.run.FaultRun;
 import dev.balsa.faults.upgrade.UpgradeRun;
@@ -22,13 +21,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -51,8 +48,6 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  balsa check-faults",
       "  balsa check-faults --faults kill,partition,membership",
-      "  balsa check-faults --workload random --heap 128m --seconds 1200",
-      "  balsa check-faults --workload hostile --etcd etcd",
       "  balsa check-faults --other-build /opt/balsa-previous --test-level",
       "  balsa check-faults --seed 7 --seconds 600 --json",
       "",
@@ -60,56 +55,20 @@ import picocli.CommandLine.Spec;
           + "case the data, logs and history are kept."
     })
 public final class CheckFaultsCommand implements Callable<Integer> {
-  /** The values of {@code --workload}. */
-  enum Clients {
-    /** Members and clients keep all events in memory, which limits the time. */
-    BASIC(60, 600, "256m"),
-    /** The keys that detect lost writes must fit in the quota. */
-    RANDOM(60, 3600, "256m"),
-    /** The time is that of one attack, and the heap is the smallest that is supported. */
-    HOSTILE(3, 600, "128m");
-
-    private final int seconds;
-    private final int secondsMax;
-    private final String heap;
-
-    Clients(int seconds, int secondsMax, String heap) {
-      this.seconds = seconds;
-      this.secondsMax = secondsMax;
-      this.heap = heap;
-    }
-
-    @Override
-    public String toString() {
-      return name().toLowerCase(Locale.ROOT);
-    }
-  }
-
   private static final int MEMBERS = 3;
 
-  /** Small enough for the workloads to fill it, and large enough for the store to have tables. */
-  private static final String QUOTA = "24MiB";
+  /** Members and clients keep all events in memory, which limits the time. */
+  private static final int SECONDS_MAX = 600;
 
   private static final int VIOLATIONS_SHOWN = 5;
 
   @Spec private CommandSpec spec;
 
   @Option(
-      names = "--workload",
-      paramLabel = "NAME",
-      description =
-          "basic: small requests, with every event checked. random: legal requests of all kinds "
-              + "and sizes, which fill the store. hostile: instead of faults, one client attacks "
-              + "each limit while another must be served (default: ${DEFAULT-VALUE}).")
-  private Clients workload = Clients.BASIC;
-
-  @Option(
       names = "--heap",
       paramLabel = "SIZE",
-      description =
-          "Heap size of each member, as for java -Xmx (default: 256m; 128m with the hostile "
-              + "workload).")
-  private @Nullable String heapSize;
+      description = "Heap size of each member, as for java -Xmx (default: ${DEFAULT-VALUE}).")
+  private String heap = "256m";
 
   @Option(
       names = "--seed",
@@ -123,18 +82,16 @@ public final class CheckFaultsCommand implements Callable<Integer> {
       names = "--seconds",
       paramLabel = "SECONDS",
       description =
-          "How long to inject faults, at most 600, or 3600 with the random workload; each kind"
-              + " occurs at least once (default: 60). With the hostile workload, how long each"
-              + " attack lasts (default: 3).")
-  private @Nullable Integer duration;
+          "How long to inject faults, at most "
+              + SECONDS_MAX
+              + "; each kind occurs at least once (default: ${DEFAULT-VALUE}).")
+  private int seconds = 60;
 
   @Option(
       names = "--faults",
       paramLabel = "LIST",
       description = "Comma-separated faults: " + Fault.NAMES + " (default: ${DEFAULT-VALUE}).")
   private String faultNames = "kill,kill-all,pause,partition,cut-link";
-
-  @Mixin private HostileCheck hostile;
 
   @Option(
       names = "--program",
@@ -165,37 +122,36 @@ public final class CheckFaultsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (!heap.matches("[1-9][0-9]*[mMgG]")) {
+      throw new IllegalArgumentException("--heap must be a size such as 128m or 1g, not " + heap);
+    }
     if (otherBuild != null || testLevel) {
       return runUpgrade();
     }
-    Check.range("--seconds", seconds(), 1, workload.secondsMax);
+    Check.range("--seconds", seconds, 1, SECONDS_MAX);
     List<Fault> kinds = Fault.parse(faultNames, MEMBERS);
     MemberCommand command = memberCommand(launcher(), "");
-    if (workload == Clients.HOSTILE) {
-      return hostile.run(MEMBERS, command, Duration.ofSeconds(seconds()), json, spec.commandLine());
-    } else if (hostile.hasOptions()) {
-      throw new IllegalArgumentException("--attacks and --etcd require --workload hostile");
-    }
     PrintWriter err = spec.commandLine().getErr();
     Path directory = newDirectory();
     History history;
-    List<CheckResult> results;
     try (LocalCluster cluster = LocalCluster.createWithProxies(MEMBERS, command, directory)) {
-      FaultRun run =
+      history =
           new FaultRun(cluster, seed)
+              .workloads(
+                  Workload.registers(8), Workload.leases(8), Workload.locks(4), Workload.watches(4))
               .faults(kinds)
+              .pace(Duration.ofMillis(2500), Duration.ofSeconds(5))
               .onFault(fault -> {
                 faults.add(fault);
                 err.println("Fault " + faults.size() + ": " + fault);
-              });
-      history = run.history();
-      results = workload == Clients.RANDOM ? runRandom(run, cluster, err) : runBasic(run);
+              })
+              .run(Duration.ofSeconds(seconds));
     }
-    return report(results, history, directory);
+    return report(Checkers.all(history), history, directory);
   }
 
   private int runUpgrade() throws IOException, InterruptedException {
-    for (String name : List.of("--workload", "--seconds", "--faults", "--attacks", "--etcd")) {
+    for (String name : List.of("--seconds", "--faults")) {
       if (spec.commandLine().getParseResult().hasMatchedOption(name)) {
         throw new IllegalArgumentException(
             name + " cannot be used with --other-build or --test-level");
@@ -241,18 +197,6 @@ public final class CheckFaultsCommand implements Callable<Integer> {
     return ExitCode.FAILED.number();
   }
 
-  private int seconds() {
-    return duration == null ? workload.seconds : duration;
-  }
-
-  private String heap() {
-    String heap = heapSize == null ? workload.heap : heapSize;
-    if (!heap.matches("[1-9][0-9]*[mMgG]")) {
-      throw new IllegalArgumentException("--heap must be a size such as 128m or 1g, not " + heap);
-    }
-    return heap;
-  }
-
   /** Returns the launcher, which starts members with a server's JVM options. */
   private List<String> launcher() {
     return List.of(
@@ -264,7 +208,7 @@ public final class CheckFaultsCommand implements Callable<Integer> {
     if (Files.isRegularFile(file) && file.toString().endsWith(".jar")) {
       String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
       return List.of(
-          java, "-Xmx" + heap(), "--enable-native-access=ALL-UNNAMED", "-jar", file.toString());
+          java, "-Xmx" + heap, "--enable-native-access=ALL-UNNAMED", "-jar", file.toString());
     }
     if (!Files.isRegularFile(file) || !Files.isExecutable(file)) {
       throw new IllegalArgumentException(
@@ -276,35 +220,14 @@ public final class CheckFaultsCommand implements Callable<Integer> {
   }
 
   private MemberCommand memberCommand(List<String> words, String javaOptions) {
-    String options = "-Xmx" + heap() + javaOptions;
+    String options = "-Xmx" + heap + javaOptions;
     return MemberCommand.etcd(
         Launch.of(words).with("etcd"),
-        workload == Clients.BASIC ? List.of() : List.of("--quota-backend-bytes=" + QUOTA),
+        List.of(),
         (process, _) ->
             process
                 .environment()
                 .merge("BALSA_JAVA_OPTS", options, (old, added) -> old + " " + added));
-  }
-
-  private List<CheckResult> runBasic(FaultRun run) throws IOException, InterruptedException {
-    run.workloads(Workload.registers(8), Workload.leases(8), Workload.locks(4), Workload.watches(4))
-        .pace(Duration.ofMillis(2500), Duration.ofSeconds(5));
-    return Checkers.all(run.run(Duration.ofSeconds(seconds())));
-  }
-
-  private List<CheckResult> runRandom(FaultRun run, LocalCluster cluster, PrintWriter err)
-      throws IOException, InterruptedException {
-    RandomWorkload random = new RandomWorkload(err::println);
-    // A leak needs time to grow, so restarts are rarer.
-    run.workloads(random).pace(Duration.ofSeconds(30), Duration.ofSeconds(5));
-    try {
-      return random.restartAndCheck(cluster, run.run(Duration.ofSeconds(seconds())));
-    } finally {
-      err.println("Completed:");
-      random.counts().completed().forEach((kind, count) -> err.printf("%10s %s%n", count, kind));
-      err.println("Errors:");
-      random.counts().errors().forEach((error, count) -> err.printf("%10s %s%n", count, error));
-    }
   }
 
   private static String text(List<CheckResult> results) {

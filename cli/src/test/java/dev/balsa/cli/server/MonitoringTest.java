@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.balsa.cli.RangeDeletion;
 import dev.balsa.cli.Run;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.AlarmRequest;
@@ -17,7 +18,6 @@ import dev.balsa.etcd.rpc.DefragmentResponse;
 import dev.balsa.etcd.rpc.DowngradeRequest;
 import dev.balsa.etcd.rpc.DowngradeResponse;
 import dev.balsa.etcd.rpc.PutRequest;
-import dev.balsa.faults.workload.Requests;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
@@ -131,7 +131,7 @@ class MonitoringTest {
     for (int i = 0; i < 30; i++) {
       a.put("k" + i, "v");
     }
-    Requests.deleteRange(a.grpc(), ByteString.copyFromUtf8("k"), ByteString.copyFromUtf8("l"));
+    RangeDeletion.deleteRange(a.grpc(), ByteString.copyFromUtf8("k"), ByteString.copyFromUtf8("l"));
     assertThat(metric("balsa_store_keys")).isZero();
     assertThat(a.http("GET /metrics"))
         .containsPattern("balsa_limit_reached_total\\{limit=\"write_size\"} [1-9]");

@@ -43,7 +43,7 @@ final class ConventionsTest {
     // Logs, temporary files, and files that can be generated again.
     String notDurable =
         "AsyncOutputStream|AuditFile|ServerLog|EtcdMirror|HttpPort|InstanceConfiguration"
-            + "|DoctorCommand|TrainingRun|CheckFaultsCommand|HostileCheck"
+            + "|DoctorCommand|TrainingRun|CheckFaultsCommand"
             + "|PageCommand|CertCommand|SelfSignedCa|TlsFlags";
     classes()
         .that(in("engine", "library", "etcd", "cli"))

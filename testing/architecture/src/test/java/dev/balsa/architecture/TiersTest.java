@@ -61,8 +61,10 @@ final class TiersTest {
 
   /** Maven succeeds if no test has the given name, so a rename would disable a part unnoticed. */
   @Test
-  void theTestsOfTheCampaignExist() throws IOException {
-    String script = Files.readString(Sources.root().resolve("bin/campaign"));
+  void theTestsThatScriptsNameExist() throws IOException {
+    String script =
+        Files.readString(Sources.root().resolve("bin/campaign"))
+            + Files.readString(Sources.root().resolve(".ci/acceptance"));
     Pattern name = Pattern.compile("(?<![*\\w])[A-Z]\\w+Test(#\\w+)?");
     Set<String> missing = new TreeSet<>();
     name.matcher(script).results().forEach(match -> missing.add(match.group()));
@@ -72,12 +74,15 @@ final class TiersTest {
       type.getMethods()
           .forEach(each -> missing.remove(type.getSimpleName() + "#" + each.getName()));
     }
-    assertThat(missing).as("tests that bin/campaign names, but that do not exist").isEmpty();
+    assertThat(missing).as("tests that a script names, but that do not exist").isEmpty();
   }
 
   @Test
   void testsDoNotDependOnTheSpeedOfTheMachine() {
     classes()
+        .that()
+        // Slow reads and attacks of a given length are the hostile client's input, not waits.
+        .haveNameNotMatching("dev.balsa.cli.hostile.(?!\\w+Test).*")
         .should(
             avoid(
                 "tests wait with Await and rely on the default timeout",

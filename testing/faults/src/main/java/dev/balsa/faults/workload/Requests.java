@@ -4,22 +4,16 @@ import com.google.protobuf.ByteString;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
-import dev.balsa.etcd.rpc.DeleteRangeRequest;
 import dev.balsa.etcd.rpc.PutRequest;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.RangeResponse;
 import dev.balsa.faults.history.History.WriteOutcome;
-import java.math.BigInteger;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /** Builds and interprets requests whose keys and values are text. */
 public final class Requests {
-  /** A part of the error for a write that exceeds the memory quota. */
-  public static final String WRITE_TOO_LARGE = "changes or returns too much data";
-
   private static final int PAGE_KEYS = 1_000;
 
   private Requests() {}
@@ -30,31 +24,6 @@ public final class Requests {
         .setKey(ByteString.copyFromUtf8(key))
         .setValue(ByteString.copyFromUtf8(value))
         .build();
-  }
-
-  /**
-   * Deletes a range, in parts if it exceeds the memory quota, and returns the last revision.
-   *
-   * @param end the exclusive end, which must be greater than the key
-   */
-  public static long deleteRange(EtcdClient client, ByteString key, ByteString end) {
-    try {
-      var request = DeleteRangeRequest.newBuilder().setKey(key).setRangeEnd(end).build();
-      return client.call(Rpc.DELETE_RANGE, request).getHeader().getRevision();
-    } catch (ClientException e) {
-      if (!e.reason().contains(WRITE_TOO_LARGE)) {
-        throw e;
-      }
-    }
-    int length = Math.max(key.size(), end.size()) + 1;
-    String digits = number(key, length).add(number(end, length)).shiftRight(1).toString(16);
-    ByteString middle = ByteString.fromHex("0".repeat(2 * length - digits.length()) + digits);
-    deleteRange(client, key, middle);
-    return deleteRange(client, middle, end);
-  }
-
-  private static BigInteger number(ByteString key, int length) {
-    return new BigInteger(1, Arrays.copyOf(key.toByteArray(), length));
   }
 
   /** Returns a linearizable read of one key. */
@@ -94,7 +63,7 @@ public final class Requests {
   }
 
   /** Returns the write outcome that a failure implies. */
-  static WriteOutcome outcome(ClientException failure) {
+  public static WriteOutcome outcome(ClientException failure) {
     return switch (failure) {
       case ClientException.NotDone _, ClientException.Rejected _ -> WriteOutcome.REJECTED;
       case ClientException.Unknown _ -> WriteOutcome.UNKNOWN;

@@ -9,9 +9,6 @@ public interface Workload {
   /** The prefix of the keys of {@link #uniqueWrites}. */
   String UNIQUE_PREFIX = "unique/";
 
-  /** The prefix of the write-once keys of {@link #heavyRequests}. */
-  String HEAVY_PREFIX = "heavy/written/";
-
   /** Starts the clients. */
   void start(ClientThreads threads);
 
@@ -66,18 +63,6 @@ public interface Workload {
         Duration period = Duration.ofSeconds(clients).dividedBy(perSecond);
         threads.start(Duration.ZERO, new UniqueWriter(id, period, threads)::step);
       }
-    };
-  }
-
-  /**
-   * Returns two clients whose transactions are slow or have oversized responses, and which often
-   * cancel them. Each transaction also writes a key, which shows whether it took effect.
-   */
-  static Workload heavyRequests() {
-    return threads -> {
-      Duration pause = Duration.ofMillis(400);
-      threads.start(pause, new HeavyClient(threads.random(), threads.history())::largeResponse);
-      threads.start(pause, new HeavyClient(threads.random(), threads.history())::slowRequest);
     };
   }
 }

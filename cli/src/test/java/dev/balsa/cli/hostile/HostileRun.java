@@ -1,0 +1,282 @@
+package dev.balsa.cli.hostile;
+
+import dev.balsa.cli.hostile.Attack.Trait;
+import dev.balsa.cli.hostile.AttackResult.Service;
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.faults.ChildProcess;
+import dev.balsa.faults.LocalCluster;
+import dev.balsa.faults.LocalMember;
+import dev.balsa.faults.MemberCommand;
+import dev.balsa.faults.workload.Requests;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Attacks the leader of a cluster in one way after another, while a second client uses the same
+ * member. After each attack, it checks that every member is running and has every acknowledged
+ * write. After the last, it first kills and restarts all members. A cluster that does not recover
+ * is replaced. Not thread-safe.
+ *
+ * {@snippet :
+ * try (HostileRun run = new HostileRun(3, command, directory, 4L << 30)) {
+ *   run.attack(Attack.parse("all"), Duration.ofSeconds(3), result -> print(result.violations()));
+ * }
+ * }
+ */
+public final class HostileRun implements AutoCloseable {
+  /** How much longer an attack may run to reach its goal. */
+  private static final Duration EXTENSION = Duration.ofSeconds(20);
+
+  private static final int TTL_SECONDS = 3;
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+  private static final InetAddress SHARED_ADDRESS = InetAddress.ofLiteral("127.0.0.1");
+  private static final InetAddress OWN_ADDRESS = InetAddress.ofLiteral("127.0.0.2");
+
+  private record Round(Attack attack, Duration time, Duration extension) {}
+
+  private final int size;
+  private final MemberCommand command;
+  private final Path directory;
+  private final long residentBytesMax;
+  private final int ttlSeconds;
+  private final InetAddress attackerAddress = hasOwnAddress() ? OWN_ADDRESS : SHARED_ADDRESS;
+  private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+  private @Nullable LocalCluster current;
+  private int clusters;
+
+  /**
+   * Prepares a run.
+   *
+   * @param size the number of members
+   * @param directory receives a subdirectory for the data and logs of each cluster
+   * @param residentBytesMax a member that uses more memory is killed, to protect the machine; this
+   *     works only on Linux
+   */
+  public HostileRun(int size, MemberCommand command, Path directory, long residentBytesMax) {
+    this(size, command, directory, residentBytesMax, TTL_SECONDS);
+  }
+
+  /**
+   * Prepares a run in which the second client's lease has a TTL other than 3 seconds. A machine
+   * that stalls for longer than the TTL fails the run.
+   */
+  public HostileRun(
+      int size, MemberCommand command, Path directory, long residentBytesMax, int ttlSeconds) {
+    this.size = size;
+    this.command = command;
+    this.directory = directory;
+    this.residentBytesMax = residentBytesMax;
+    this.ttlSeconds = ttlSeconds;
+  }
+
+  /**
+   * Returns whether the attacker can use 127.0.0.2, as it can on Linux. Otherwise, a member cannot
+   * tell the two clients apart.
+   */
+  public static boolean hasOwnAddress() {
+    try (Socket socket = new Socket()) {
+      socket.bind(new InetSocketAddress(OWN_ADDRESS, 0));
+      return true;
+    } catch (IOException notConfigured) {
+      return false;
+    }
+  }
+
+  /**
+   * Runs each attack for the given time, or up to 20 seconds longer if it has not been effective.
+   *
+   * @throws IOException if a cluster cannot be started or prepared
+   */
+  public List<AttackResult> attack(
+      List<Attack> attacks, Duration time, Consumer<AttackResult> listener)
+      throws IOException, InterruptedException {
+    return run(attacks.stream().map(each -> new Round(each, time, EXTENSION)).toList(), listener);
+  }
+
+  /**
+   * Runs the attacks of an earlier run for as long as they ran there, except those that use methods
+   * that only Balsa has.
+   *
+   * @throws IOException if a cluster cannot be started or prepared
+   */
+  public List<AttackResult> repeat(List<AttackResult> earlier, Consumer<AttackResult> listener)
+      throws IOException, InterruptedException {
+    return run(
+        earlier.stream()
+            .filter(each -> !each.attack().has(Trait.SESSIONS))
+            .map(each -> new Round(each.attack(), each.duration(), Duration.ZERO))
+            .toList(),
+        listener);
+  }
+
+  private List<AttackResult> run(List<Round> rounds, Consumer<AttackResult> listener)
+      throws IOException, InterruptedException {
+    List<AttackResult> results = new ArrayList<>();
+    for (Round round : rounds) {
+      if (current == null) {
+        acknowledged.clear();
+        current = LocalCluster.start(size, command, directory.resolve("cluster" + ++clusters));
+      }
+      results.add(run(current, round, results.size() == rounds.size() - 1));
+      listener.accept(results.getLast());
+    }
+    return results;
+  }
+
+  private AttackResult run(LocalCluster cluster, Round round, boolean restarts)
+      throws IOException, InterruptedException {
+    Attack attack = round.attack();
+    LocalMember leader = cluster.member(cluster.awaitLeader());
+    InetAddress source = attack.has(Trait.SHARED_ADDRESS) ? SHARED_ADDRESS : attackerAddress;
+    try (Operator operator = new Operator(leader);
+        MemoryWatch memory = new MemoryWatch(cluster, residentBytesMax)) {
+      retry(cluster, () -> operator.prepare(attack));
+      Map<String, Long> before = operator.limitsReached();
+      Duration duration;
+      Map<Operation, Service> operations;
+      Map<Count, Long> counts;
+      try (SecondClient second = new SecondClient(leader, attack, acknowledged, ttlSeconds);
+          Attacker attacker = new Attacker(leader.clientAddress(), source, operator)) {
+        second.start();
+        long start = System.nanoTime();
+        attack.start(attacker);
+        Thread.sleep(round.time());
+        while (since(start).compareTo(round.time().plus(round.extension())) < 0
+            && !second.hasFailed()
+            && !attack.isEffective(attacker.counts(), Map.of())
+            && !attack.isEffective(Map.of(), limitsSince(before, operator))) {
+          Thread.sleep(POLL_INTERVAL);
+        }
+        duration = since(start);
+        operations = second.finish();
+        counts = attacker.counts();
+      } catch (ClientException e) {
+        throw new IOException("a request failed before " + attack + ": " + e.getMessage(), e);
+      }
+      Map<String, Long> limits = limitsSince(before, operator);
+      List<String> incidents = new ArrayList<>();
+      try {
+        try {
+          incidents.addAll(recover(cluster, operator, attack, restarts));
+        } catch (IOException e) {
+          if (cluster.aliveIds().size() == size) {
+            throw e;
+          }
+          incidents.addAll(exits(cluster, memory));
+          cluster.startAll();
+          incidents.addAll(recover(cluster, operator, attack, false));
+        }
+      } catch (IOException e) {
+        incidents.add("the cluster did not recover: " + e.getMessage());
+        close();
+      }
+      return new AttackResult(
+          attack, duration, counts, limits, operations, memory.peakBytes(), incidents);
+    }
+  }
+
+  /** Returns an empty map if the member does not respond, which the second client reports. */
+  private static Map<String, Long> limitsSince(Map<String, Long> before, Operator operator) {
+    try {
+      Map<String, Long> limits = new TreeMap<>(operator.limitsReached());
+      limits.replaceAll((limit, count) -> count - before.getOrDefault(limit, 0L));
+      limits.values().removeIf(count -> count <= 0);
+      return limits;
+    } catch (IOException unavailable) {
+      return Map.of();
+    }
+  }
+
+  private List<String> exits(LocalCluster cluster, MemoryWatch memory) {
+    List<String> incidents = new ArrayList<>();
+    for (long id : cluster.ids()) {
+      ChildProcess process = cluster.lastProcess(id).orElseThrow();
+      if (memory.hasKilled(id)) {
+        incidents.add("member " + id + " was killed at " + (residentBytesMax >> 20) + " MiB");
+      } else if (!process.isAlive()) {
+        Path log = cluster.member(id).errors();
+        incidents.add("member " + id + " exited with code " + process.exitCode() + "; see " + log);
+      }
+    }
+    return incidents;
+  }
+
+  /**
+   * Cleans up, and describes the members that have lost writes.
+   *
+   * @throws IOException if a member has exited, or requests keep failing
+   */
+  private List<String> recover(
+      LocalCluster cluster, Operator operator, Attack attack, boolean restarts)
+      throws IOException, InterruptedException {
+    cluster.requireAlive();
+    if (attack.has(Trait.AUTHENTICATION)) {
+      retry(cluster, operator::disableAuthentication);
+    }
+    if (restarts) {
+      cluster.kill(cluster.ids().stream().mapToLong(id -> id).toArray());
+      cluster.startAll();
+      cluster.awaitLeader();
+    }
+    retry(cluster, operator::cleanUp);
+    List<String> incidents = new ArrayList<>();
+    for (LocalMember member : cluster.members()) {
+      Set<String> lost = new HashSet<>(acknowledged);
+      try (EtcdClient client = new EtcdClient(member.clientAddress(), Operator.SETTINGS)) {
+        retry(
+            cluster, () -> lost.removeAll(Requests.readAll(client, SecondClient.PREFIX).keySet()));
+      }
+      if (!lost.isEmpty()) {
+        incidents.add("member " + member.id() + " lost " + lost.size() + " acknowledged writes");
+      }
+    }
+    return incidents;
+  }
+
+  /** A cluster may be busy with what the attacker left behind, but not for long. */
+  private static void retry(LocalCluster cluster, Runnable requests)
+      throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    while (true) {
+      cluster.requireAlive();
+      try {
+        requests.run();
+        return;
+      } catch (ClientException e) {
+        if (since(start).compareTo(RECOVERY_TIMEOUT) >= 0) {
+          throw new IOException(
+              "requests failed for " + since(start).toSeconds() + " s: " + e.getMessage(), e);
+        }
+      }
+      Thread.sleep(POLL_INTERVAL);
+    }
+  }
+
+  private static Duration since(long startNanos) {
+    return Duration.ofNanos(System.nanoTime() - startNanos);
+  }
+
+  /** Stops the members. Their data and logs are kept. */
+  @Override
+  public void close() {
+    if (current != null) {
+      current.close();
+      current = null;
+    }
+  }
+}

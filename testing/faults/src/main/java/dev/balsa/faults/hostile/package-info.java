@@ -1,7 +1,0 @@
-/**
- * A hostile client, and a second client that must still be served. Start with {@link HostileRun}.
- */
-@NullMarked
-package dev.balsa.faults.hostile;
-
-import org.jspecify.annotations.NullMarked;

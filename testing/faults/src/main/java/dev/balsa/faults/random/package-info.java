@@ -1,5 +1,0 @@
-/** A workload of random legal requests, which must not stop a member. */
-@NullMarked
-package dev.balsa.faults.random;
-
-import org.jspecify.annotations.NullMarked;
