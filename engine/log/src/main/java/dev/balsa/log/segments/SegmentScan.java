@@ -44,7 +44,6 @@ public final class SegmentScan {
     record Corrupt(int offset, String reason) implements End {}
   }
 
-  private final SegmentHeader header;
   private final SegmentImage image;
   private final ByteBuffer file;
   private final Sectors sectors;
@@ -56,7 +55,6 @@ public final class SegmentScan {
 
   /** Creates a scan for a file with a valid header. */
   public SegmentScan(SegmentHeader header, SegmentImage image) {
-    this.header = header;
     this.image = image;
     this.file = image.content();
     this.sectors = new Sectors(header.owner(), header.id());
