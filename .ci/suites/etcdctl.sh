@@ -15,19 +15,21 @@ streams() {
 } 2>/dev/null
 
 keys() {
+  local first
+  first=$(revision)
   says '^OK$' put a 1
   says '^OK a 1$' put a 2 --prev-kv
   fails 'key not found' put none --ignore-value
   fails 'key is not provided' put '' value
   fails 'request is too large' put large < <(head -c 1700000 /dev/zero | tr '\0' x)
-  fails 'future revision' get a --rev 1000
+  fails 'future revision' get a --rev $((first + 1000))
   fails 'duplicate key' txn <<<$'\nput d 1\nput d 2\n\n\n'
   fails 'lease not found' put a 3 --lease 1
   fails 'lease not found' lease revoke 1
-  streams '^PUT a 1 PUT a 1 a 2$' watch a --rev 1 --prev-kv
-  streams 'progress notify: 3' watch -i < <(echo watch a; while echo progress; do sleep 0.5; done)
-  says '^compacted revision 3$' compaction 3
-  fails 'has been compacted' watch a --rev 2
+  streams '^PUT a 1 PUT a 1 a 2$' watch a --rev "$first" --prev-kv
+  streams "progress notify: $((first + 2))" watch -i < <(echo watch a; while echo progress; do sleep 0.5; done)
+  says "^compacted revision $((first + 2))$" compaction $((first + 2))
+  fails 'has been compacted' watch a --rev $((first + 1))
   check 'lock admits one of four at a time' prints '^ok ok ok ok$' \
     xargs -P 4 -I @ timeout 60 etcdctl lock l -- sh -c 'mkdir held && sleep 0.2 && rmdir held && echo ok' < <(seq 4)
 }

@@ -13,14 +13,31 @@ start_member() {
 
 await_member() { within 120 prints '"health":"true"' curl -sS -m 10 "$(client_url "$1")/health"; }
 
+# migrate_cluster PREFIX: fills an etcd with 500 keys, and restores its snapshot into the directories of three members.
+migrate_cluster() {
+  local n
+  server=$CONFORMANCE_ORACLE start_member "$1-source" 0 && await_member 0 || return
+  for n in {1..5}; do { echo; printf "put /migrated/$n/%d $(printf %01000d 0)\n" {1..100}; echo; echo; } | etcdctl txn || return; done
+  etcdctl snapshot save "$work/$1.db" && kill "${pids[0]}" || return
+  wait "${pids[0]}"
+  for n in 0 1 2; do
+    etcdutl snapshot restore "$work/$1.db" --name "$1$n" --data-dir "$work/$1$n.etcd" \
+      --initial-cluster "$initial_cluster" --initial-advertise-peer-urls "$(peer_url $n)" || return
+  done
+}
+
 # start_cluster PREFIX FLAG ...: starts three members, and sets $endpoints and $initial_cluster.
 start_cluster() {
   local n
   endpoints=$(client_url 0),$(client_url 1),$(client_url 2)
   initial_cluster=${1}0=$(peer_url 0),${1}1=$(peer_url 1),${1}2=$(peer_url 2)
+  [ -z "$migrated" ] || migrate_cluster "$1" >>"$work/migration.log" 2>&1 || return
   for n in 0 1 2; do start_member "$1" $n --initial-cluster "$initial_cluster" "${@:2}"; done
   disown -a # otherwise the shell reports each member that a suite kills
-  await_member 0 && await_member 1 && await_member 2
+  await_member 0 && await_member 1 && await_member 2 || return
+  [ "$migrated" ] || return 0
+  prints '"Count" : 500' etcdctl get --prefix /migrated/ --count-only -w fields &&
+    { [ "${BALSA_STORE_MEMORY_BYTES:-}" != 0 ] || prints . find "$work/${1}0.etcd" -name 'keys-*'; }
 }
 
 # Prints the leader's N.

@@ -8,6 +8,7 @@ import dev.balsa.core.json.JsonWriter;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.backup.NewMember;
 import dev.balsa.server.migration.EtcdImport;
 import dev.balsa.server.migration.EtcdMirror;
@@ -122,7 +123,9 @@ public final class ImportCommand implements Callable<Integer> {
     }
     Check.range("--idle", idleSeconds, 1, 3600);
     NewMember member = target.member();
-    EtcdImport.Result result = target.importStore(this::read, keepsRevisions);
+    EtcdImport.Result result =
+        target.importStore(
+            this::read, keepsRevisions ? new RestoreRequest(0) : new RestoreRequest());
     StoreView view = result.store().view();
     PrintWriter out = spec.commandLine().getOut();
     if (json) {

@@ -6,6 +6,7 @@ import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.kv.StoreBuilder;
+import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.backup.ImportDirectory;
 import dev.balsa.log.backup.NewMember;
@@ -88,12 +89,12 @@ final class NewMemberArguments {
   }
 
   /** Creates the member's directory from etcd's data. The result's tables cannot be read. */
-  EtcdImport.Result importStore(Importer importer, boolean keepsRevisions) throws IOException {
+  EtcdImport.Result importStore(Importer importer, RestoreRequest request) throws IOException {
     TableSettings tables = StoreMemory.ofServer(Runtime.getRuntime().maxMemory()).tableSettings();
     try (ImportDirectory target = new ImportDirectory(directory)) {
       EtcdImport.Result result =
           importer.read(target.scratch(), new StoreBuilder(tables, target.files()));
-      create(new NewCluster.Imported(target, result.store(), keepsRevisions), /* force= */ false);
+      create(new NewCluster.Imported(target, result.store(), request), /* force= */ false);
       return result;
     }
   }

@@ -1,9 +1,11 @@
 package dev.balsa.cli.backup;
 
+import dev.balsa.core.Check;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.internal.backup.FormerClusterRunningException;
 import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.backup.LogBackup;
 import dev.balsa.log.backup.NewMember;
 import dev.balsa.node.Build;
@@ -63,6 +65,14 @@ public final class RestoreCommand implements Callable<Integer> {
   private @Nullable Long toIndex;
 
   @Option(
+      names = "--bump-revision",
+      paramLabel = "AMOUNT",
+      description =
+          "Add exactly this amount to the backup's revision, as etcdutl does. Use the same "
+              + "amount for every member (default: derive the revision from the clock).")
+  private @Nullable Long revisionBump;
+
+  @Option(
       names = "--force",
       description = "Restore even if the cluster that was backed up is still running.")
   private boolean force;
@@ -88,6 +98,7 @@ public final class RestoreCommand implements Callable<Integer> {
                   : "Skipped the restore, because the data directory is not empty.");
       return ExitCode.DONE.number();
     }
+    RestoreRequest request = request();
     NewMember member = target.member();
     JsonWriter result = new JsonWriter().number("member", member.member());
     String restored;
@@ -95,7 +106,7 @@ public final class RestoreCommand implements Callable<Integer> {
       LogBackup backup = LogBackup.open(source, Build.current().highestLevel());
       long last = Objects.requireNonNullElse(toIndex, backup.lastIndex());
       try {
-        target.create(new NewCluster.Backup(backup, last), force);
+        target.create(new NewCluster.Backup(backup, last, request), force);
       } catch (FormerClusterRunningException e) {
         throw new IOException(e.getMessage() + ". To run a copy alongside it, add --force", e);
       }
@@ -104,7 +115,7 @@ public final class RestoreCommand implements Callable<Integer> {
     } else if (toIndex == null) {
       NewMemberArguments.Importer file =
           (_, store) -> EtcdImport.read(source, true, store).finish();
-      StoreView view = target.importStore(file, /* keepsRevisions= */ false).store().view();
+      StoreView view = target.importStore(file, request).store().view();
       result.number("revision", view.revision());
       restored = view.keyCount() + " keys as of revision " + view.revision();
     } else {
@@ -117,5 +128,13 @@ public final class RestoreCommand implements Callable<Integer> {
         .getOut()
         .println(json ? result.end() : "Restored " + restored + ".\n" + target.next(member));
     return ExitCode.DONE.number();
+  }
+
+  private RestoreRequest request() {
+    if (revisionBump == null) {
+      return new RestoreRequest();
+    }
+    Check.range("--bump-revision", revisionBump, 1, RestoreRequest.REVISION_BUMP_MAX);
+    return new RestoreRequest(revisionBump);
   }
 }

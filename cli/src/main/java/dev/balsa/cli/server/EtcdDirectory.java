@@ -7,6 +7,7 @@ import dev.balsa.internal.member.MemberAssembly;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.StoreBuilder;
+import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.backup.ImportDirectory;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.DataDirectoryException;
@@ -74,7 +75,9 @@ final class EtcdDirectory {
       data = EtcdImport.read(database, /* checksDigest= */ false, store);
       NewCluster.createMember(
           new NewCluster.Imported(
-              directory, data.finish().store(), /* keepsRevisions= */ data.wasBumped()),
+              directory,
+              data.finish().store(),
+              data.wasBumped() ? new RestoreRequest(0) : new RestoreRequest()),
           MemberConfig.of(initial.members())
               .name(MemberConfig.nameOf(restored.clusterId()))
               .settings(settings)
@@ -84,8 +87,8 @@ final class EtcdDirectory {
     }
     if (!data.wasBumped()) {
       ServerLog.warn(
-          "the snapshot was restored without --bump-revision, so the revision will be raised to"
-              + " the time in microseconds and the history compacted");
+          "the snapshot was restored without --bump-revision, so the revision will be raised"
+              + " past all earlier ones and the history compacted");
     }
   }
 

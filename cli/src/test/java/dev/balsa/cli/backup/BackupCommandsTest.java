@@ -98,6 +98,28 @@ class BackupCommandsTest {
 
   @Test
   @SystemTest
+  void restoreAddsAnExplicitAmountToTheRevision() throws Exception {
+    MemberConfig cluster =
+        MemberConfig.at("127.0.0.1:" + Ports.reserve()).settings(InProcessMember.SETTINGS);
+    long revision;
+    try (EmbeddedMember former = cluster.directory(directory.resolve("data")).start(1)) {
+      former.map("names", String.class).put("k", "saved");
+      revision = former.store().revision();
+      done("backup", path("backup"), "--data-dir", path("data"));
+    }
+    String target = "--data-dir=" + path("new");
+    String members = "--members=1=" + cluster.member(1).address();
+    rejected(
+        ExitCode.USAGE, "must be from 1", "restore", path("backup"), target, "--bump-revision=0");
+    done("restore", path("backup"), target, "--id=1", members, "--bump-revision=500");
+    try (EmbeddedMember restored = cluster.directory(directory.resolve("new")).start(1)) {
+      assertThat(restored.map("names", String.class).get("k")).isEqualTo("saved");
+      assertThat(restored.store().view().compactRevision()).isEqualTo(revision + 500);
+    }
+  }
+
+  @Test
+  @SystemTest
   void restoreUndoesWriteAndImportBumpsRevision() throws IOException {
     long last;
     try (Fixture member = Fixture.start(directory.resolve("data"))) {

@@ -28,6 +28,7 @@ import dev.balsa.kv.responses.TickResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 
 /** Applies a {@link ControlRequest} to a draft. */
 final class ControlChanges {
@@ -75,8 +76,7 @@ final class ControlChanges {
         draft.control(draft.control().withAuth(auth));
         yield done();
       }
-      case RestoreRequest restore ->
-          restore(restore.keepsRevision() ? Restoring.AUTH_REVISION : Restoring.BOTH_REVISIONS);
+      case RestoreRequest restore -> restore(restore.revisionBump());
       case QuotaRequest quota -> recordQuota(quota);
       case AlarmRequest alarm -> new AlarmResponse(draft.revision(), alarm(alarm));
       case MemberAttributesRequest member -> publish(member.attributes());
@@ -104,7 +104,12 @@ final class ControlChanges {
     return done();
   }
 
-  private RevisionResponse restore(Restoring raised) {
+  private RevisionResponse restore(OptionalLong revisionBump) {
+    if (revisionBump.orElse(0) > 0) {
+      draft.skipRevisions(revisionBump.getAsLong());
+    }
+    Restoring raised =
+        revisionBump.isPresent() ? Restoring.AUTH_REVISION : Restoring.BOTH_REVISIONS;
     draft.control(draft.control().withAuth(before.auth().at(Long.MAX_VALUE)).withRestoring(raised));
     before.alarms().forEach(alarm -> draft.control(draft.control().withAlarm(alarm, false)));
     for (long id : before.members().keys()) {

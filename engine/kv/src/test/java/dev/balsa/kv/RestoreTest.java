@@ -20,12 +20,15 @@ import dev.balsa.kv.responses.ErrorResponse;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RestoreTest {
+  private static final long EPOCH = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
+
   private final Store store = new Store();
 
   private void apply(Request request) {
@@ -40,16 +43,35 @@ class RestoreTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, 7000", "true, 1"})
-  void snapshotKeepsPendingRestore(boolean keepsRevision, long revision) throws IOException {
-    apply(new RestoreRequest(keepsRevision));
+  @CsvSource({", 7000", "0, 1", "500, 501"})
+  void snapshotKeepsPendingRestore(Long bump, long revision) throws IOException {
+    apply(bump == null ? new RestoreRequest() : new RestoreRequest(bump));
     ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
     store.view().writeTo(snapshot);
     Store copy = new Store();
     copy.restore(new ByteArrayInputStream(snapshot.toByteArray()));
-    startTerm(copy, 7);
+    startTerm(copy, EPOCH + 140);
     assertThat(copy.revision()).isEqualTo(revision);
     assertThat(copy.view().auth().revision()).isEqualTo(7000);
+  }
+
+  @Test
+  void revisionHasAtMost14DigitsForDecades() {
+    long term = Instant.parse("2089-01-01T00:00:00Z").toEpochMilli();
+    assertThat(RestoreRequest.revisionAfter(1, term)).isLessThan(100_000_000_000_000L);
+  }
+
+  @Test
+  void restoresWithinMinutesOfEachOtherAreOrdered() {
+    long term = Instant.parse("2027-01-01T00:00:00Z").toEpochMilli();
+    long writesPerMinute = 60 * 49_000;
+    long backup = RestoreRequest.revisionAfter(1, term) + 10;
+    long first = RestoreRequest.revisionAfter(backup, term + 60_000);
+    long repeated = RestoreRequest.revisionAfter(backup, term + 120_000);
+    long ofOlderBackup = RestoreRequest.revisionAfter(1, term + 180_000);
+    assertThat(first).isGreaterThan(backup + writesPerMinute);
+    assertThat(repeated).isGreaterThan(first + writesPerMinute);
+    assertThat(ofOlderBackup).isGreaterThan(repeated + writesPerMinute);
   }
 
   @Test
@@ -66,8 +88,8 @@ class RestoreTest {
     apply(new AlarmRequest(AlarmRequest.Action.ACTIVATE, 3, Alarm.Type.CORRUPT));
     apply(new MemberAttributesRequest(new MemberAttributes(3, "former", List.of(), List.of())));
     apply(new RestoreRequest());
-    startTerm(store, 1_000_000);
-    startTerm(store, 1_000_001);
+    startTerm(store, EPOCH + 20_000_000);
+    startTerm(store, EPOCH + 20_000_001);
 
     StoreView view = store.view();
     assertThat(view.revision()).isEqualTo(1_000_000_000).isEqualTo(view.compactRevision());

@@ -33,6 +33,7 @@ import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.requests.TxnRequest;
+import java.time.Instant;
 import java.util.List;
 
 /** The commands for keys, leases and the store's control state. */
@@ -139,10 +140,11 @@ final class KeyScript {
   }
 
   static void addControl(Script log) {
-    log.add("restore at the same revision", new RestoreRequest(true));
+    log.add("restore at the same revision", new RestoreRequest(0));
+    log.add("restore with a bump", new RestoreRequest(1000));
     log.startTerm();
-    log.add("restore", new RestoreRequest(false));
-    log.startTerm();
+    log.add("restore", new RestoreRequest());
+    log.startTerm(Instant.parse("2026-02-01T00:00:00Z").toEpochMilli());
     log.add("grant a short lease", new LeaseGrantRequest(-2, 1));
     log.add("put with the short lease", PutRequest.of(B, NONE).withLease(-2));
     log.add("tick", new TickRequest(0, 200));

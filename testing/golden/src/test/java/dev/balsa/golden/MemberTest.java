@@ -6,6 +6,7 @@ import dev.balsa.core.ClusterLevel;
 import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.backup.LogBackup;
 import dev.balsa.node.Build;
 import dev.balsa.testing.SystemTest;
@@ -40,7 +41,10 @@ final class MemberTest {
             new GoldenFile(level, "backup").extractTo(directory.resolve("backup")), level);
     MemberConfig cluster = cluster(directory.resolve("restored"));
     NewCluster.createMember(
-        new NewCluster.Backup(backup, backup.lastIndex()), cluster, 1, /* force= */ true);
+        new NewCluster.Backup(backup, backup.lastIndex(), new RestoreRequest()),
+        cluster,
+        1,
+        /* force= */ true);
     use(cluster, level, 0);
   }
 

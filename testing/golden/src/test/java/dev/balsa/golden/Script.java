@@ -35,7 +35,11 @@ final class Script {
   }
 
   void startTerm() {
-    term++;
+    startTerm(term + 1);
+  }
+
+  void startTerm(long newTerm) {
+    term = newTerm;
     append("new term", EntryKind.NO_OP, Bytes.EMPTY);
   }
 

@@ -39,7 +39,7 @@ public final class ControlCodec {
   private static final int MEMBER = 7;
   private static final int QUOTA = 8;
   private static final int RESTORE = 20;
-  private static final int RESTORE_AT_REVISION = 21;
+  private static final int RESTORE_WITH_BUMP = 21;
   private static final int AUTH = 40;
 
   private ControlCodec() {}
@@ -55,7 +55,10 @@ public final class ControlCodec {
       case TickRequest tick ->
           out.octet(TICK).varint(tick.fromMillis()).varint(tick.elapsedMillis());
       case RestoreRequest restore ->
-          out.octet(restore.keepsRevision() ? RESTORE_AT_REVISION : RESTORE);
+          restore
+              .revisionBump()
+              .ifPresentOrElse(
+                  bump -> out.octet(RESTORE_WITH_BUMP).varint(bump), () -> out.octet(RESTORE));
       case QuotaRequest quota ->
           out.octet(QUOTA)
               .varint(quota.member())
@@ -96,7 +99,14 @@ public final class ControlCodec {
               RequestCodec.constant(in, AlarmRequest.Action.values()),
               in.varint("memberId"),
               RequestCodec.constant(in, Alarm.Type.values()));
-      case RESTORE, RESTORE_AT_REVISION -> new RestoreRequest(type == RESTORE_AT_REVISION);
+      case RESTORE -> new RestoreRequest();
+      case RESTORE_WITH_BUMP -> {
+        long bump = in.varint("revisionBump");
+        if (bump < 0 || bump > RestoreRequest.REVISION_BUMP_MAX) {
+          throw in.malformed("has the revision bump " + bump);
+        }
+        yield new RestoreRequest(bump);
+      }
       case QUOTA ->
           new QuotaRequest(
               in.varint("member"), in.varint("quotaBytes"), in.varint("memoryQuotaBytes"));

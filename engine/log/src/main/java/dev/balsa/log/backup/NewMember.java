@@ -26,6 +26,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.LongStream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,7 +90,7 @@ public record NewMember(
     try (StagedDirectory staged = new StagedDirectory(directory)) {
       create(
           staged,
-          origin(backup, toIndex),
+          origin(commands, backup.id(), toIndex),
           backup.level(),
           (data, log) -> {
             LogScanner scanner = LogScanner.of(backup.directory());
@@ -131,7 +133,7 @@ public record NewMember(
       throws IOException {
     create(
         target.staged(),
-        List.of(stateHash, (long) commands.hashCode()),
+        origin(commands, stateHash),
         ClusterLevel.FIRST,
         (data, log) -> {
           log.append(new HardState(1, HardState.NONE), List.of());
@@ -144,12 +146,17 @@ public record NewMember(
   }
 
   /** Returns the {@link Bootstrap#unformed} ID that {@link #restore} assigns to the directory. */
-  public long unformedId(LogBackup backup, long toIndex) {
-    return bootstrap(origin(backup, toIndex)).id();
+  public long unformedId(LogBackup backup, long toIndex, List<Bytes> commands) {
+    return bootstrap(origin(commands, backup.id(), toIndex)).id();
   }
 
-  private static List<Long> origin(LogBackup backup, long toIndex) {
-    return List.of(backup.id(), toIndex);
+  /** Includes the commands, because members that applied different ones would diverge. */
+  private static List<Long> origin(List<Bytes> commands, long... source) {
+    CRC32C checksum = new CRC32C();
+    commands.forEach(command -> checksum.update(command.toArray()));
+    return LongStream.concat(LongStream.of(source), LongStream.of(checksum.getValue()))
+        .boxed()
+        .toList();
   }
 
   private Bootstrap bootstrap(List<Long> origin) {

@@ -140,7 +140,10 @@ class LogBackupTest {
           .as("the term of the added command, which no former leader has used")
           .isEqualTo(6);
       assertThat(data.startedWith()).isEqualTo(member(path).voters());
-      assertThat(Bootstrap.haveSameOrigin(member(path).unformedId(backup, toIndex), id)).isTrue();
+      for (String command : List.of("end", "another end")) {
+        long unformedId = member(path).unformedId(backup, toIndex, List.of(Bytes.utf8(command)));
+        assertThat(Bootstrap.haveSameOrigin(unformedId, id)).isEqualTo(command.equals("end"));
+      }
       String state = "";
       if (restored.snapshots().newest() != null) {
         try (SnapshotReader reader = restored.snapshots().openNewest()) {

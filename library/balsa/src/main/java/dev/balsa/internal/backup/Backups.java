@@ -1,6 +1,7 @@
 package dev.balsa.internal.backup;
 
 import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.backup.LogBackup;
 import dev.balsa.node.Build;
 import java.io.IOException;
@@ -39,6 +40,9 @@ public final class Backups {
   public static void restore(Path directory, MemberConfig cluster, long member) throws IOException {
     LogBackup backup = LogBackup.open(directory, cluster.part().build().highestLevel());
     NewCluster.createMember(
-        new NewCluster.Backup(backup, backup.lastIndex()), cluster, member, /* force= */ false);
+        new NewCluster.Backup(backup, backup.lastIndex(), new RestoreRequest()),
+        cluster,
+        member,
+        /* force= */ false);
   }
 }

@@ -50,18 +50,18 @@ public final class NewCluster {
    * A backup.
    *
    * @param toIndex the last entry to restore, from the backup's snapshot to its last entry
+   * @param request how to raise the revision
    */
-  public record Backup(LogBackup backup, long toIndex) implements Source {}
+  public record Backup(LogBackup backup, long toIndex, RestoreRequest request) implements Source {}
 
   /**
    * A store that was read from etcd. Its former members are unknown, and are not checked.
    *
    * @param directory the new member's directory, in which the store was built
-   * @param keepsRevisions whether to keep the history and continue at the store's revision, which
-   *     is safe only if no cluster has ever gone beyond that revision
+   * @param request how to raise the revision
    */
   public record Imported(
-      ImportDirectory directory, StoreBuilder.Built store, boolean keepsRevisions)
+      ImportDirectory directory, StoreBuilder.Built store, RestoreRequest request)
       implements Source {}
 
   /**
@@ -94,23 +94,22 @@ public final class NewCluster {
       throw new FormerClusterRunningException(running);
     }
     switch (source) {
-      case Backup(LogBackup backup, long toIndex) ->
-          target.restore(backup, toIndex, List.of(restoreCommand(false)));
-      case Imported(ImportDirectory directory, StoreBuilder.Built store, boolean keepsRevisions) ->
+      case Backup(LogBackup backup, long toIndex, RestoreRequest request) ->
+          target.restore(backup, toIndex, List.of(restoreCommand(request)));
+      case Imported(ImportDirectory directory, StoreBuilder.Built store, RestoreRequest request) ->
           target.beginWith(
               directory,
               SnapshotContent.of(store.snapshot())::writeTo,
               store.files(),
               store.view().stateHash(),
-              List.of(restoreCommand(keepsRevisions)));
+              List.of(restoreCommand(request)));
       case Survivor survivor -> recover(cluster.name(survivor.formerName()), target);
     }
   }
 
   /** Uses the first level, which is valid wherever the restored log ends. */
-  private static Bytes restoreCommand(boolean keepsRevisions) {
-    return Commands.encode(
-        ClusterLevel.FIRST, new RestoreRequest(keepsRevisions), StoreLimits.DEFAULT);
+  private static Bytes restoreCommand(RestoreRequest request) {
+    return Commands.encode(ClusterLevel.FIRST, request, StoreLimits.DEFAULT);
   }
 
   /**
@@ -144,8 +143,8 @@ public final class NewCluster {
   private static List<String> runningMajority(
       Source source, MemberConfig cluster, NewMember target) {
     return switch (source) {
-      case Backup(LogBackup backup, long toIndex) -> {
-        long id = target.unformedId(backup, toIndex);
+      case Backup(LogBackup backup, long toIndex, RestoreRequest request) -> {
+        long id = target.unformedId(backup, toIndex, List.of(restoreCommand(request)));
         // Members that were restored before this one may already run at the former addresses.
         List<String> running =
             backup.voterAddresses().parallelStream()
@@ -227,7 +226,7 @@ public final class NewCluster {
       directory.recover(target.clusterId(), directory.bootstrap().voters());
       log.append(
           new HardState(term, self),
-          List.of(new Entry(index, term, EntryKind.COMMAND, restoreCommand(false))));
+          List.of(new Entry(index, term, EntryKind.COMMAND, restoreCommand(new RestoreRequest()))));
       log.sync();
       directory.recover(target.clusterId(), List.of(self));
       log.append(null, List.of(Entry.of(index + 1, term, alone)));

@@ -88,6 +88,7 @@ final class CommandSeeds {
             new QuotaRequest(1, 2_000, 60_000),
             new MemberAttributesRequest(new MemberAttributes(1, "u", List.of("r"), List.of())),
             new RestoreRequest(),
+            new RestoreRequest(1000),
             new Step.Restore(),
             new Step.NewTerm()),
         auth(),
