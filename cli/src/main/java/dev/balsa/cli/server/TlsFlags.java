@@ -157,8 +157,13 @@ enum TlsFlags {
       keyFile = directory.resolve("key.pem");
     }
     if (certificateFile == null || keyFile == null) {
+      boolean isForMetrics =
+          this == CLIENT
+              && flags.urls(Flag.LISTEN_METRICS_URLS).stream().anyMatch(MemberUrl::isTls);
       throw new IllegalArgumentException(
-          "TLS requires " + certificate + " and " + key + ", or " + autoTls);
+          isForMetrics
+              ? "a client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url"
+              : "TLS requires " + certificate + " and " + key + ", or " + autoTls);
     }
     TlsRules.PeerName peerName = isGenerated ? TlsRules.PeerName.UNCHECKED : TlsRules.PeerName.HOST;
     if (this == PEER && !flags.has(trusted)) {

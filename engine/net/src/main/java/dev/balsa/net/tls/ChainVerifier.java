@@ -186,7 +186,7 @@ final class ChainVerifier extends X509ExtendedTrustManager {
               "was revoked; issue a new one");
         }
       }
-      checkAllowedNames(leaf);
+      checkAllowedNames(leaf, usage.equals(CLIENT_AUTH) ? "client" : "server");
     }
 
     /** Returns whether issuers lead from a valid start of a path to a trusted certificate. */
@@ -281,19 +281,20 @@ final class ChainVerifier extends X509ExtendedTrustManager {
     }
   }
 
-  private void checkAllowedNames(X509Certificate leaf) throws CertificateException {
+  private void checkAllowedNames(X509Certificate leaf, String side) throws CertificateException {
+    String result = ", so " + side + " certificate authentication failed";
     List<String> commonNames = rules.commonNames();
     require(
         commonNames.isEmpty() || commonNames.contains(CertificateNames.commonName(leaf)),
         leaf,
-        "has a common name that is not among the allowed names " + commonNames);
+        "has a common name that is not among the allowed names " + commonNames + result);
     List<String> hosts = rules.hosts();
     require(
         hosts.isEmpty()
             || AlternativeName.of(leaf).stream()
                 .anyMatch(name -> hosts.stream().anyMatch(name::covers)),
         leaf,
-        "is not valid for any of the allowed hosts " + hosts);
+        "is not valid for any of the allowed hosts " + hosts + result);
   }
 
   private static boolean namesIssuer(X509Certificate issued, X509Certificate issuer) {

@@ -8,6 +8,7 @@ import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,9 +58,11 @@ public final class SourceCheck {
             || suffixes.stream().anyMatch(suffix -> source.getCanonicalHostName().endsWith(suffix));
     return passes
         ? null
-        : "the certificate names %s, but the connection comes from %s; add the address to the"
-                .formatted(names, source.getHostAddress())
-            + " certificate, or set --peer-skip-client-san-verification";
+        : ("x509: certificate is valid for %s, not %s, from which the peer connects; add that address"
+                + " to the certificate, or set --peer-skip-client-san-verification")
+            .formatted(
+                names.stream().map(Object::toString).collect(Collectors.joining(", ")),
+                source.getHostAddress());
   }
 
   private boolean covers(String host) {

@@ -74,8 +74,12 @@ public final class TlsFailure {
           + "; renew it or check the clock";
     }
     if (alert >= 0) {
+      String name = message.substring(alert + ALERT.length());
+      // Operators search for etcd's words. The JDK sends certificate_unknown where Go sends
+      // bad_certificate.
+      boolean isBadCertificate = name.matches("bad_certificate|certificate_unknown");
       return "the remote side rejected the local certificate or TLS settings ("
-          + message.substring(alert + ALERT.length())
+          + (isBadCertificate ? "remote error: tls: bad certificate, alert " + name : name)
           + "); see its log, and check that the local certificate is valid and that the "
           + "remote side trusts its CA";
     }

@@ -171,7 +171,7 @@ class VerificationTest {
     InetAddress far = InetAddress.getByAddress(new byte[] {10, 0, 0, 9});
     assertThat(new SourceCheck(local, InetAddress.getByName("localhost")).rejection(List.of()))
         .isNull();
-    assertThat(new SourceCheck(local, far).rejection(List.of())).contains("comes from 10.0.0.9");
+    assertThat(new SourceCheck(local, far).rejection(List.of())).contains("not 10.0.0.9");
     assertThat(new SourceCheck(root.certificate(), far).passesWithoutLookup()).isTrue();
   }
 
