@@ -157,7 +157,7 @@ public final class CapacityBench extends Benchmark {
 
   private static void awaitCleaning(LocalCluster cluster) throws IOException, InterruptedException {
     long storeBytes =
-        cluster.client(1).call(Rpc.STATUS, StatusRequest.getDefaultInstance()).getDbSize();
+        cluster.client(1).call(Rpc.STATUS, StatusRequest.getDefaultInstance()).getDbSizeInUse();
     long bytesMax = storeBytes + storeBytes / 10 + LOG_BYTES_MAX;
     File data = cluster.member(1).dataDirectory().toFile();
     cluster.await(

@@ -102,14 +102,13 @@ public final class MaintenanceService {
     NodeStatus status = member.node().status();
     StoreView view = member.store().view();
     // etcdctl divides by the size.
-    long sizeBytes = Math.max(1, view.sizeBytes());
     StatusResponse.Builder response =
         StatusResponse.newBuilder()
             .setHeader(store.header(view.revision()))
             .setVersion(Version.ETCD)
             .setStorageVersion(Version.ETCD_CLUSTER)
-            .setDbSize(sizeBytes)
-            .setDbSizeInUse(sizeBytes)
+            .setDbSize(Math.max(1, member.dbSizeBytes(view)))
+            .setDbSizeInUse(Math.max(1, view.sizeBytes()))
             .setDbSizeQuota(view.quotaBytes(member.limits()))
             .setLeader(status.leader())
             .setRaftIndex(status.commitIndex())

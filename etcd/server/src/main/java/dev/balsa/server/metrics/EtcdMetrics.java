@@ -127,11 +127,11 @@ public final class EtcdMetrics {
   private void state(PrometheusText out, StoreView view) {
     out.gauge(
         "etcd_mvcc_db_total_size_in_bytes",
-        "Size of the store, including its history.",
-        view.sizeBytes());
+        "Size of the store, including compacted data that is still in its tables.",
+        member.dbSizeBytes(view));
     out.gauge(
         "etcd_mvcc_db_total_size_in_use_in_bytes",
-        "Size of the store in use; always equal to the total size.",
+        "Size of the store and its history, which counts toward the quota.",
         view.sizeBytes());
     out.gauge("etcd_disk_defrag_inflight", "Always 0, because no defragmentation is needed.", 0);
     out.gauge(

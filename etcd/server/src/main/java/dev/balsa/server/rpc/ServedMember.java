@@ -16,6 +16,7 @@ import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.net.tls.CurrentCertificates;
 import dev.balsa.node.driver.RaftNode;
+import dev.balsa.node.files.FileStatus;
 import dev.balsa.node.sessions.Sessions;
 import dev.balsa.server.events.EventHub;
 import java.util.ArrayList;
@@ -74,6 +75,15 @@ public record ServedMember(
       alarms.add(new Alarm(identity().memberId(), Alarm.Type.NOSPACE));
     }
     return alarms;
+  }
+
+  /**
+   * Returns etcd's {@code dbSize}: the size of all tables on disk, which include compacted data
+   * until it is cleaned, but at least the size of the store.
+   */
+  public long dbSizeBytes(StoreView view) {
+    FileStatus files = node.fileStatus();
+    return Math.max(view.sizeBytes(), files.sizeBytes() + files.unlistedBytes());
   }
 
   /**
