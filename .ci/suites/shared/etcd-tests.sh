@@ -13,6 +13,7 @@ build_etcd_tests() {
 # Writes bin/etcd. The tests start hundreds of members, ask for the version before each, and often allow 10 seconds including
 # the start. The file therefore contains the output of --version and the command that the server's launcher ends in. The JVM
 # uses the serial collector, with that collector's AOT cache, and compiles less, which lowers the cost of a start.
+# Like the launcher, it selects a UTF-8 locale, which a duration such as 1µs needs.
 write_etcd_wrapper() {
   local marker=--name=probe argument command=()
   local options='-XX:-UseG1GC -XX:+UseSerialGC -Xms384m -XX:MaxNewSize=128m'
@@ -25,7 +26,8 @@ write_etcd_wrapper() {
   command[0]=$(readlink /proc/$!/exe)
   kill $! && wait $!
   "$server" --version >bin/version || return
-  printf '#!/bin/bash\n[ "$*" != --version ] || exec /bin/cat %q\nexec %s "$@"\n' "$work/bin/version" "${command[*]@Q}" >bin/etcd
+  printf '#!/bin/bash\n[ "$*" != --version ] || exec /bin/cat %q\nLC_ALL=C.UTF-8 exec %s "$@"\n' \
+    "$work/bin/version" "${command[*]@Q}" >bin/etcd
   chmod +x bin/etcd
 }
 

@@ -46,7 +46,6 @@ class CommandsInTextsTest {
           "--release",
           "--server",
           "--strict-reconfig-check",
-          "--warning-unary-request-duration",
           "--snapshot-count",
           "--unsafe-no-fsync");
 

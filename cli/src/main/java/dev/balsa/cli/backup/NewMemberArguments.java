@@ -1,16 +1,21 @@
 package dev.balsa.cli.backup;
 
 import dev.balsa.Member;
+import dev.balsa.cli.server.FlagSettings;
 import dev.balsa.cli.server.InitialCluster;
 import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.internal.member.StoreMemory;
+import dev.balsa.kv.ExceededLimits;
 import dev.balsa.kv.StoreBuilder;
+import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.backup.ImportDirectory;
 import dev.balsa.log.backup.NewMember;
 import dev.balsa.log.directory.StagedDirectory;
+import dev.balsa.log.directory.Volume;
 import dev.balsa.server.migration.EtcdImport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,8 +24,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * Options that describe the member to create: by name for a server, or by ID for an embedded
@@ -28,6 +36,9 @@ import picocli.CommandLine.Option;
  */
 @SuppressWarnings("NullAway.Init")
 final class NewMemberArguments {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
   @Option(
       names = "--data-dir",
       required = true,
@@ -94,9 +105,24 @@ final class NewMemberArguments {
     try (ImportDirectory target = new ImportDirectory(directory)) {
       EtcdImport.Result result =
           importer.read(target.scratch(), new StoreBuilder(tables, target.files()));
+      boolean keepsHistory = request.revisionBump().equals(OptionalLong.of(0));
+      for (String warning :
+          ExceededLimits.warnings(result.store().view(), defaultLimits(), keepsHistory)) {
+        spec.commandLine().getErr().println("Warning: with the default settings, " + warning + ".");
+      }
       create(new NewCluster.Imported(target, result.store(), request), /* force= */ false);
       return result;
     }
+  }
+
+  /** Returns the limits that the member has with the default settings and enough heap. */
+  private StoreLimits defaultLimits() {
+    StoreLimits limits = StoreLimits.DEFAULT;
+    long quotaBytes =
+        Math.min(limits.storeBytesMax(), MemberSettings.quotaBytesMax(Volume.of(directory)));
+    return id != null
+        ? limits.withStoreBytes(quotaBytes)
+        : FlagSettings.defaultStoreLimits(quotaBytes);
   }
 
   private MemberConfig cluster() {

@@ -6,6 +6,7 @@ import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.internal.member.MemberAssembly;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.kv.ExceededLimits;
 import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.backup.ImportDirectory;
@@ -73,11 +74,12 @@ final class EtcdDirectory {
     try (ImportDirectory directory = new ImportDirectory(target)) {
       StoreBuilder store = new StoreBuilder(settings.memory().tableSettings(), directory.files());
       data = EtcdImport.read(database, /* checksDigest= */ false, store);
+      StoreBuilder.Built built = data.finish().store();
+      ExceededLimits.warnings(built.view(), settings.store(), data.wasBumped())
+          .forEach(ServerLog::warn);
       NewCluster.createMember(
           new NewCluster.Imported(
-              directory,
-              data.finish().store(),
-              data.wasBumped() ? new RestoreRequest(0) : new RestoreRequest()),
+              directory, built, data.wasBumped() ? new RestoreRequest(0) : new RestoreRequest()),
           MemberConfig.of(initial.members())
               .name(MemberConfig.nameOf(restored.clusterId()))
               .settings(settings)

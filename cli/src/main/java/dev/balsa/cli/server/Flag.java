@@ -272,11 +272,9 @@ enum Flag {
       MONITORING, "PLACE", "", "Log who made each write, as JSON, to a file, stdout or stderr."),
   LOG_LEVEL(MONITORING, "LEVEL", "info", "Log level: debug, info, warn or error."),
   LOG_OUTPUTS(MONITORING, "PLACES", "default", "Log destinations: stderr, stdout or file paths."),
-  LOG_FORMAT(
-      MONITORING,
-      "FORMAT",
-      "",
-      "Log format: json or console (default: console on a terminal, otherwise json).");
+  LOG_FORMAT(MONITORING, "FORMAT", "json", "Log format: json or console."),
+  WARNING_UNARY_REQUEST_DURATION(
+      MONITORING, "TIME", "300ms", "Log key-value and lease requests that take longer than this.");
 
   /** A group of flags in the help. */
   enum Section {

@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** Converts flags to the settings of the member and of its client ports. */
-final class FlagSettings {
+public final class FlagSettings {
   private static final int REQUEST_BYTES_MAX = 32 << 20;
   private static final int REQUEST_BASE_MILLIS = 5_000;
   private static final int HEARTBEATS_PER_ELECTION_MIN = 5;
@@ -59,12 +59,26 @@ final class FlagSettings {
                 store.commandBytesMax(),
                 store.commandBytesMax(),
                 (int) flags.clamped(Flag.MAX_TXN_OPS, 1, StoreLimits.TXN_OPS_MAX),
-                store.txnDepthMax(),
                 quotaBytes,
                 store.responseBytesMax(),
                 scannedKeys(flags, quotaBytes),
                 StoreLimits.HISTORY_UNLIMITED,
                 memoryQuotaBytes(flags, heapBytes)));
+  }
+
+  /** Returns the limits of a server with the given quota, a heap of 1 GiB, and no other flags. */
+  public static StoreLimits defaultStoreLimits(long quotaBytes) {
+    StoreLimits store = StoreLimits.DEFAULT;
+    return new StoreLimits(
+        REQUEST_BYTES_MAX,
+        store.valueBytesMax(),
+        store.commandBytesMax(),
+        store.txnOpsMax(),
+        quotaBytes,
+        store.responseBytesMax(),
+        defaultScannedKeys(quotaBytes),
+        StoreLimits.HISTORY_UNLIMITED,
+        store.memoryQuotaBytes());
   }
 
   static StoreMemory storeMemory(Flags flags, long heapBytes) {
@@ -89,13 +103,15 @@ final class FlagSettings {
     return bytes;
   }
 
-  /** By default, a request may scan a small store once, however small its keys are. */
   static long scannedKeys(Flags flags, long quotaBytes) {
     long asked = flags.number(Flag.MAX_SCANNED_KEYS, 0, 1L << 31);
+    return asked > 0 ? asked : defaultScannedKeys(quotaBytes);
+  }
+
+  /** By default, a request may scan a small store once, however small its keys are. */
+  private static long defaultScannedKeys(long quotaBytes) {
     long fitting = quotaBytes / KeyValue.OVERHEAD_BYTES;
-    return asked > 0
-        ? asked
-        : Math.clamp(fitting, StoreLimits.DEFAULT.visitedKeysMax(), SCANNED_KEYS_DEFAULT_MAX);
+    return Math.clamp(fitting, StoreLimits.DEFAULT.visitedKeysMax(), SCANNED_KEYS_DEFAULT_MAX);
   }
 
   /** Returns the value of -Xmx, which is more than the usable heap with some collectors. */
@@ -262,7 +278,16 @@ final class FlagSettings {
             : ServiceSettings.Events.DISABLED,
         sessions(flags),
         writeWindowBytes(flags),
-        flags.integer(Flag.WORKER_THREADS, 2, 64));
+        flags.integer(Flag.WORKER_THREADS, 2, 64),
+        slowRequestThreshold(flags));
+  }
+
+  /** As in etcd, 0 selects the default. */
+  private static Duration slowRequestThreshold(Flags flags) {
+    Duration threshold = flags.duration(Flag.WARNING_UNARY_REQUEST_DURATION);
+    return threshold.isZero()
+        ? ServerSettings.DEFAULT.services().slowRequestThreshold()
+        : threshold;
   }
 
   private static long writeWindowBytes(Flags flags) {

@@ -2,7 +2,6 @@ package dev.balsa.cli.server;
 
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.log.AsyncLogger;
-import java.io.Console;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +17,6 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The only log handler of a server process. It receives the lines of Balsa and of its libraries,
@@ -64,11 +62,7 @@ public final class ServerLog extends Handler {
           case "warn", "warning" -> Level.WARNING;
           default -> Level.SEVERE;
         };
-    ServerLog log =
-        new ServerLog(
-            flags.has(Flag.LOG_FORMAT)
-                ? flags.oneOf(Flag.LOG_FORMAT, "json", "console").equals("json")
-                : !isTerminal(System.console()));
+    ServerLog log = new ServerLog(flags.oneOf(Flag.LOG_FORMAT, "json", "console").equals("json"));
     for (String place : flags.list(Flag.LOG_OUTPUTS)) {
       log.outputs.add(
           switch (place) {
@@ -107,10 +101,6 @@ public final class ServerLog extends Handler {
     return new PrintStream(stream, true, StandardCharsets.UTF_8);
   }
 
-  private static boolean isTerminal(@Nullable Console console) {
-    return console != null && console.isTerminal();
-  }
-
   static void info(String line) {
     LOG.log(System.Logger.Level.INFO, line);
   }
@@ -122,13 +112,13 @@ public final class ServerLog extends Handler {
   /** Writes a line that scripts wait for, regardless of the log level and even during shutdown. */
   void announce(String line) {
     AsyncLogger.flush(FLUSH_MILLIS_MAX);
-    publish(new LogRecord(Level.INFO, line));
+    write(Instant.now(), "info", LOG.getName(), line);
   }
 
   /** Reports that this member can never start with its data, at the level that etcd uses. */
   void fatal(String line) {
     AsyncLogger.flush(FLUSH_MILLIS_MAX);
-    write(Instant.now(), "fatal", line);
+    write(Instant.now(), "fatal", LOG.getName(), line);
   }
 
   @Override
@@ -143,14 +133,19 @@ public final class ServerLog extends Handler {
           case "INFO" -> "info";
           default -> "debug";
         };
-    write(line.getInstant(), level, text);
+    write(line.getInstant(), level, String.valueOf(line.getLoggerName()), text);
   }
 
-  private void write(Instant instant, String level, String text) {
+  private void write(Instant instant, String level, String caller, String text) {
     String time = instant.truncatedTo(ChronoUnit.MILLIS).toString();
     String written =
         isJson
-            ? new JsonWriter().text("level", level).text("ts", time).text("msg", text).end()
+            ? new JsonWriter()
+                .text("level", level)
+                .text("ts", time)
+                .text("caller", caller)
+                .text("msg", text)
+                .end()
             : time + " " + level + " " + text;
     outputs.forEach(output -> output.println(written));
   }

@@ -31,7 +31,7 @@ final class UnusedFlags {
           Syntax.DURATION,
           """
           (?x) backend-batch-interval | compaction-sleep-interval | raft-(read|write)-timeout
-          | (corrupt|compact-hash|downgrade)-check-time | warning-(apply|unary-request)-duration
+          | (corrupt|compact-hash|downgrade)-check-time | warning-apply-duration
           | discovery-(dial-timeout|request-timeout|keepalive-time|keepalive-timeout)
           """,
           Syntax.TEXT,

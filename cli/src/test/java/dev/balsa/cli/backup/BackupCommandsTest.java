@@ -224,6 +224,28 @@ class BackupCommandsTest {
   }
 
   @Test
+  void importAndRestoreWarnOfExceededLimits() throws IOException {
+    try (Fixture member = Fixture.start(directory.resolve("data"))) {
+      member.run("set", "k".repeat(70_000), "v");
+      done("snapshot", "save", path("file"), "--endpoints=127.0.0.1:" + member.ports.get(1));
+    }
+    assertThat(Run.of("import", path("file"), "--data-dir", path("server")).err())
+        .doesNotContain("Warning");
+    for (String command : List.of("import", "restore")) {
+      Run embedded =
+          Run.of(
+              command,
+              path("file"),
+              "--data-dir",
+              path(command),
+              "--id=1",
+              "--members=1=127.0.0.1:1");
+      assertThat(embedded.code()).isZero();
+      assertThat(embedded.err()).contains("longest key is 70000, above the limit of 65536");
+    }
+  }
+
+  @Test
   void badInputHasAClearErrorAndLeavesNoDirectory() throws IOException {
     String text = Files.writeString(directory.resolve("text"), "no snapshot").toString();
     String target = "--data-dir=" + path("new");

@@ -31,7 +31,7 @@ class ServerLogTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
-      value = {"json | \"msg\":\"from Netty\"}", "console | Z warn from Netty"})
+      value = {"json | Pipeline\",\"msg\":\"from Netty\"}", "console | Z warn from Netty"})
   void nettyLogLinesFollowFlags(String format, String ending, @TempDir Path directory)
       throws Exception {
     Path file = directory.resolve("log");

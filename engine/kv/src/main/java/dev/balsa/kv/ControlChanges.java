@@ -151,7 +151,7 @@ final class ControlChanges {
     if (leases().get(id) != null) {
       throw new KvException(KvError.LEASE_EXISTS);
     }
-    long leasesMax = memoryQuotaBytes / MEMORY_QUOTA_BYTES_PER_LEASE;
+    long leasesMax = leasesMax(memoryQuotaBytes);
     long userLeasesMax =
         Math.min(
             quotaBytes / USER_LEASES_DIVISOR / Leases.LEASE_BYTES,
@@ -244,7 +244,12 @@ final class ControlChanges {
     }
   }
 
-  private static long endBytes(Leases leases, long id) {
+  static long leasesMax(long memoryQuotaBytes) {
+    return memoryQuotaBytes / MEMORY_QUOTA_BYTES_PER_LEASE;
+  }
+
+  /** Returns what the deletion of a lease's keys counts toward the memory quota. */
+  static long endBytes(Leases leases, long id) {
     return RequestBudget.changeBytes(leases.keyCount(id), leases.keyBytes(id));
   }
 

@@ -55,7 +55,7 @@ record LimitCheck(StoreLimits limits) {
   private @Nullable KvError txn(TxnRequest txn, int opsMax, int depth) {
     int widest =
         Math.max(txn.compare().size(), Math.max(txn.success().size(), txn.failure().size()));
-    if (widest > opsMax || depth > limits.txnDepthMax()) {
+    if (widest > opsMax || depth > TxnRequest.DEPTH_MAX) {
       return KvError.TOO_MANY_OPS;
     }
     for (Compare compare : txn.compare()) {

@@ -15,11 +15,10 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TxnRequest;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The validation rules of etcd's API that do not depend on state or limits. */
@@ -97,10 +96,13 @@ final class RequestRules {
     return null;
   }
 
-  /** The keys that one list of operations writes. */
+  /**
+   * The keys that one list of operations writes. Comparing or merging two instances iterates over
+   * the smaller one, so that a key is not visited again at every level of a deep transaction.
+   */
   private static final class Written {
-    private final Set<Bytes> puts = new HashSet<>();
-    private final TreeMap<Bytes, Bytes> deleted = new TreeMap<>();
+    private TreeSet<Bytes> puts = new TreeSet<>();
+    private TreeMap<Bytes, Bytes> deleted = new TreeMap<>();
 
     /** Adds the writes of a list, and returns false if a key is written twice. */
     boolean take(List<RequestOp> ops) {
@@ -128,21 +130,37 @@ final class RequestRules {
       if (!then.take(txn.success()) || !otherwise.take(txn.failure())) {
         return false;
       }
-      for (Bytes key : then.puts) {
-        if (!isFree(key)) {
-          return false;
-        }
+      then.absorb(otherwise);
+      if (!allowsPutsOf(then)) {
+        return false;
       }
-      for (Bytes key : otherwise.puts) {
-        if (!isFree(key)) {
-          return false;
-        }
-      }
-      puts.addAll(then.puts);
-      puts.addAll(otherwise.puts);
-      then.deleted.forEach(this::deletes);
-      otherwise.deleted.forEach(this::deletes);
+      absorb(then);
       return true;
+    }
+
+    private boolean allowsPutsOf(Written nested) {
+      if (nested.size() <= size()) {
+        return nested.puts.stream().allMatch(this::isFree);
+      }
+      return puts.stream().noneMatch(nested.puts::contains)
+          && deleted.entrySet().stream()
+              .allMatch(range -> nested.puts.subSet(range.getKey(), range.getValue()).isEmpty());
+    }
+
+    /** Adds the writes of another instance, which must not be used afterward. */
+    private void absorb(Written other) {
+      if (other.size() > size()) {
+        other.absorb(this);
+        puts = other.puts;
+        deleted = other.deleted;
+      } else {
+        puts.addAll(other.puts);
+        other.deleted.forEach(this::deletes);
+      }
+    }
+
+    private int size() {
+      return puts.size() + deleted.size();
     }
 
     private boolean isFree(Bytes key) {

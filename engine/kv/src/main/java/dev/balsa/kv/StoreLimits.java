@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  *     transaction. For a nested transaction, the limit is reduced by the length of its parent's
  *     longest list, and all levels together have at most 128 times as many. 1 to 1,000,000; the
  *     default is 128
- * @param txnDepthMax the maximum nesting depth of transactions, including the outermost. 1 to 64;
- *     the default is 16
  * @param storeBytesMax the quota: a write that would make the store larger than this many bytes
  *     (see {@link KeyValue#heapBytes}) is rejected. The cluster uses the smallest quota of its
  *     members; see {@link StoreView#quotaBytes()}. 0 to 2^50; the default is 8 GiB
@@ -48,7 +46,6 @@ public record StoreLimits(
     int valueBytesMax,
     int commandBytesMax,
     int txnOpsMax,
-    int txnDepthMax,
     long storeBytesMax,
     int responseBytesMax,
     long visitedKeysMax,
@@ -85,7 +82,7 @@ public record StoreLimits(
    * operations. The quota of 8 GiB is the largest that etcd recommends.
    */
   public static final StoreLimits DEFAULT =
-      new StoreLimits(64 * KIB, 1536 * KIB, 1536 * KIB, 128, 16, 8192L * MIB);
+      new StoreLimits(64 * KIB, 1536 * KIB, 1536 * KIB, 128, 8192L * MIB);
 
   /**
    * Validates the limits.
@@ -97,7 +94,6 @@ public record StoreLimits(
     Check.range("valueBytesMax", valueBytesMax, 0, 64 * MIB);
     Check.range("commandBytesMax", commandBytesMax, COMMAND_BYTES_MIN, 64 * MIB);
     Check.range("txnOpsMax", txnOpsMax, 1, TXN_OPS_MAX);
-    Check.range("txnDepthMax", txnDepthMax, 1, 64);
     Check.range("storeBytesMax", storeBytesMax, 0, STORE_BYTES_MAX);
     Check.range("responseBytesMax", responseBytesMax, 0, RESPONSE_BYTES_MAX);
     Check.range("visitedKeysMax", visitedKeysMax, 1, 1L << 31);
@@ -107,18 +103,12 @@ public record StoreLimits(
 
   /** Creates limits with the defaults for response size, visited keys, history and memory. */
   public StoreLimits(
-      int keyBytesMax,
-      int valueBytesMax,
-      int commandBytesMax,
-      int txnOpsMax,
-      int txnDepthMax,
-      long storeBytesMax) {
+      int keyBytesMax, int valueBytesMax, int commandBytesMax, int txnOpsMax, long storeBytesMax) {
     this(
         keyBytesMax,
         valueBytesMax,
         commandBytesMax,
         txnOpsMax,
-        txnDepthMax,
         storeBytesMax,
         RESPONSE_BYTES_DEFAULT,
         VISITED_KEYS_DEFAULT,
@@ -133,7 +123,6 @@ public record StoreLimits(
         valueBytesMax,
         newCommandBytesMax,
         txnOpsMax,
-        txnDepthMax,
         storeBytesMax,
         responseBytesMax,
         visitedKeysMax,
@@ -148,7 +137,6 @@ public record StoreLimits(
         valueBytesMax,
         commandBytesMax,
         txnOpsMax,
-        txnDepthMax,
         newStoreBytesMax,
         responseBytesMax,
         visitedKeysMax,
@@ -163,7 +151,6 @@ public record StoreLimits(
         valueBytesMax,
         commandBytesMax,
         txnOpsMax,
-        txnDepthMax,
         storeBytesMax,
         responseBytesMax,
         visitedKeysMax,
@@ -178,7 +165,6 @@ public record StoreLimits(
         valueBytesMax,
         commandBytesMax,
         txnOpsMax,
-        txnDepthMax,
         storeBytesMax,
         responseBytesMax,
         visitedKeysMax,

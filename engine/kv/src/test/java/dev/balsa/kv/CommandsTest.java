@@ -129,7 +129,7 @@ class CommandsTest {
     }
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> Commands.decode(Bytes.wrap(deep)))
-        .withMessageContaining("deeper than 64");
+        .withMessageContaining("deeper than 129");
   }
 
   @Test

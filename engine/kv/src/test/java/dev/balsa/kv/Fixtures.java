@@ -68,7 +68,6 @@ public final class Fixtures {
         1 << 20,
         1 << 20,
         128,
-        16,
         1 << 30,
         responseBytesMax,
         visitedKeysMax,

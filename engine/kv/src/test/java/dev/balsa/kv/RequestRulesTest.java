@@ -57,6 +57,20 @@ class RequestRulesTest {
   }
 
   @Test
+  void resultDoesNotDependOnWhichLevelHasMoreWrites() {
+    TxnRequest larger = txn(put("b", ""), put("c", ""), delete("x", "z"));
+    isDuplicate(txn(txn(put("b", "")), larger));
+    isDuplicate(txn(delete("a", "c"), larger));
+    isDuplicate(txn(delete("c", "d"), larger));
+    isDuplicate(txn(txn(put("a", "")), larger, put("a", "")));
+    isDuplicate(txn(delete("a", ""), larger, put("a", "")));
+    isDuplicate(txn(delete("a", ""), larger, put("y", "")));
+    isDuplicate(txn(new TxnRequest(List.of(), List.of(), List.of(larger)), put("c", "")));
+    isAllowed(txn(delete("a", "b"), larger));
+    isAllowed(txn(txn(put("y", "")), larger));
+  }
+
+  @Test
   void allowsNonOverlappingWrites() {
     isAllowed(txn(put("a", "1"), put("b", "2"), delete("c", "z")));
     isAllowed(txn(delete("a", ""), delete("a", "c"), delete("b", "d")));

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class StoreLimitsTest {
-  private static final StoreLimits SMALL = new StoreLimits(8, 16, 100, 4, 3, 1 << 20);
+  private static final StoreLimits SMALL = new StoreLimits(8, 16, 100, 4, 1 << 20);
 
   @Test
   void keysAndRangeEndsAreLimited() {
@@ -62,7 +62,7 @@ class StoreLimitsTest {
             put("c", "v".repeat(16)),
             txn(put("d", "v".repeat(16)), put("e", "v".repeat(16))));
     assertThatExceptionOfType(KvException.class)
-        .isThrownBy(() -> Commands.encode(large, new StoreLimits(8, 16, 100, 8, 3, 0)))
+        .isThrownBy(() -> Commands.encode(large, new StoreLimits(8, 16, 100, 8, 0)))
         .withMessage("etcdserver: request is too large");
   }
 
@@ -93,11 +93,27 @@ class StoreLimitsTest {
             new TxnRequest(List.of(), five, List.of()),
             new TxnRequest(List.of(), List.of(), five),
             txn(range("a", ""), txn(range("a", ""), range("a", ""), range("a", ""))),
-            txn(txn(txn(txn()))))) {
+            nested(6))) {
       assertThat(SMALL.check(wide)).as("%s", wide).isEqualTo(KvError.TOO_MANY_OPS);
     }
     assertThat(SMALL.check(txn(range("a", ""), txn(range("a", ""), range("a", ""))))).isNull();
-    assertThat(SMALL.check(txn(txn(txn())))).isNull();
+    assertThat(SMALL.check(nested(5))).isNull();
+  }
+
+  @Test
+  void depthIsLimitedEvenIfOperationsAreNot() {
+    assertThat(StoreLimits.DEFAULT.check(nested(TxnRequest.DEPTH_MAX))).isNull();
+    StoreLimits wide = new StoreLimits(8, 16, 1 << 20, StoreLimits.TXN_OPS_MAX, 0);
+    assertThat(wide.check(nested(TxnRequest.DEPTH_MAX + 1))).isEqualTo(KvError.TOO_MANY_OPS);
+    assertThat(wide.check(nested(100_000))).isEqualTo(KvError.TOO_MANY_OPS);
+  }
+
+  private static TxnRequest nested(int depth) {
+    TxnRequest txn = txn();
+    for (int i = 1; i < depth; i++) {
+      txn = txn(txn);
+    }
+    return txn;
   }
 
   @Test
@@ -111,13 +127,10 @@ class StoreLimitsTest {
   @Test
   void reportsOutOfRangeLimit() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new StoreLimits(0, 16, 100, 4, 3, 0))
+        .isThrownBy(() -> new StoreLimits(0, 16, 100, 4, 0))
         .withMessage("keyBytesMax is 0; it must be from 1 to 67108864");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new StoreLimits(8, 16, 100, 4, 65, 0))
-        .withMessageContaining("txnDepthMax is 65");
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> new StoreLimits(8, 16, 100, 4, 3, -1))
+        .isThrownBy(() -> new StoreLimits(8, 16, 100, 4, -1))
         .withMessageContaining("storeBytesMax is -1");
   }
 

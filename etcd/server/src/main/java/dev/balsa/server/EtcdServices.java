@@ -95,7 +95,8 @@ final class EtcdServices implements AutoCloseable {
     if (member.store().observer() instanceof AuditLog audit) {
       methods.intercept(new AuditedRequests(audit, member.store()));
     }
-    WarningLog warnings = new WarningLog(member, store, certificates);
+    WarningLog warnings =
+        new WarningLog(member, store, certificates, settings.services().slowRequestThreshold());
     methods.intercept(warnings);
     closers.add(warnings::close);
     AuthService auth =

@@ -104,8 +104,8 @@ class KvGatewayTest {
     try (TestServer served = new TestServer()) {
       String deep = "{\"x\":" + "[".repeat(100_000) + "]".repeat(100_000) + "}";
       assertThat(served.post(RANGE, deep).body()).contains("nesting depth (101) exceeds");
-      String txn = "{\"success\":[{\"request_txn\":".repeat(30) + "{}" + "}]}".repeat(30);
-      assertThat(served.post("/v3/kv/txn", txn).body()).contains("too many operations");
+      String txn = "{\"success\":[{\"request_txn\":".repeat(33) + "{}" + "}]}".repeat(33);
+      assertThat(served.post("/v3/kv/txn", txn).body()).contains("response_txn");
     }
   }
 
@@ -126,7 +126,7 @@ class KvGatewayTest {
 
   @Test
   void reportsExceededQuota() {
-    StoreLimits limits = new StoreLimits(100, 1000, 2000, 10, 3, 1000);
+    StoreLimits limits = new StoreLimits(100, 1000, 2000, 10, 1000);
     try (TestServer served =
         new TestServer(TestSettings.SERVER, limits, new EventHub(1, Bytes::utf8))) {
       String value = Base64.getEncoder().encodeToString(new byte[900]);

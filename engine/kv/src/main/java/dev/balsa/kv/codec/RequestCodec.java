@@ -19,9 +19,6 @@ import java.util.List;
 
 /** Encodes and decodes requests. */
 public final class RequestCodec {
-  /** The maximum nesting depth of transactions in a command, regardless of a member's limits. */
-  static final int DEPTH_MAX = 64;
-
   private static final int PUT = 1;
   private static final int RANGE = 2;
   private static final int DELETE_RANGE = 3;
@@ -129,8 +126,8 @@ public final class RequestCodec {
   }
 
   private static TxnRequest readTxn(ByteReader in, int depth) {
-    if (depth > DEPTH_MAX) {
-      throw in.malformed("nests transactions deeper than " + DEPTH_MAX);
+    if (depth > TxnRequest.DEPTH_MAX) {
+      throw in.malformed("nests transactions deeper than " + TxnRequest.DEPTH_MAX);
     }
     int compares = in.elements("compares");
     List<Compare> compare = new ArrayList<>();

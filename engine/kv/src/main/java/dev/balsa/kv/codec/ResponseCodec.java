@@ -4,6 +4,7 @@ import dev.balsa.core.ByteReader;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.AddResponse;
 import dev.balsa.kv.responses.ControlResponse;
 import dev.balsa.kv.responses.DeleteRangeResponse;
@@ -156,8 +157,8 @@ public final class ResponseCodec {
   }
 
   private static TxnResponse readTxn(ByteReader in, int depth) {
-    if (depth > RequestCodec.DEPTH_MAX) {
-      throw in.malformed("nests transactions deeper than " + RequestCodec.DEPTH_MAX);
+    if (depth > TxnRequest.DEPTH_MAX) {
+      throw in.malformed("nests transactions deeper than " + TxnRequest.DEPTH_MAX);
     }
     long revision = in.varint("revision");
     boolean succeeded = RequestCodec.has(RequestCodec.flags(in, 1), 0);

@@ -13,6 +13,13 @@ import java.util.List;
  */
 public record TxnRequest(List<Compare> compare, List<RequestOp> success, List<RequestOp> failure)
     implements RequestOp {
+  /**
+   * The maximum nesting depth, including the outermost transaction, which bounds the stack that a
+   * request needs. It is the most that etcd's default of 128 operations allows: 128 levels with one
+   * operation each, around an empty transaction.
+   */
+  public static final int DEPTH_MAX = 129;
+
   /** Copies the lists. */
   public TxnRequest {
     compare = List.copyOf(compare);

@@ -2,6 +2,7 @@ package dev.balsa.server.config;
 
 import dev.balsa.core.Check;
 import dev.balsa.kv.watch.WatchLimits;
+import java.time.Duration;
 import java.util.Set;
 
 /**
@@ -117,7 +118,8 @@ public record ServerSettings(
             ServiceSettings.Events.DISABLED,
             ServiceSettings.sessionLimits(SESSIONS_DEFAULT, sessionBytes),
             Math.clamp(heapBytes / 256, 64 * KIB, 4 * MIB),
-            3));
+            3,
+            Duration.ofMillis(300)));
   }
 
   /** Returns a copy with the given memory budget. */

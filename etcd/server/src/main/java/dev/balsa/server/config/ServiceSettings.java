@@ -3,6 +3,7 @@ package dev.balsa.server.config;
 import dev.balsa.core.Check;
 import dev.balsa.core.Configuration;
 import dev.balsa.node.sessions.SessionLimits;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -30,6 +31,8 @@ import java.util.concurrent.TimeUnit;
  *     4 MiB. The server uses at most half of the node's queue
  * @param workerThreads the number of threads for large requests and expensive reads, and also for
  *     encoding large responses; 2 to 64; the default is 3
+ * @param slowRequestThreshold the duration above which a key-value or lease request is logged; the
+ *     default is 300 ms
  */
 public record ServiceSettings(
     int learnersMax,
@@ -42,7 +45,8 @@ public record ServiceSettings(
     Events events,
     SessionLimits sessions,
     long writeWindowBytes,
-    int workerThreads) {
+    int workerThreads,
+    Duration slowRequestThreshold) {
 
   /**
    * Controls whether {@code GET /events}, which exposes log entries, is served to local clients.
@@ -86,7 +90,8 @@ public record ServiceSettings(
         events,
         sessions,
         writeWindowBytes,
-        workerThreads);
+        workerThreads,
+        slowRequestThreshold);
   }
 
   ServiceSettings with(Events newEvents) {
@@ -101,7 +106,8 @@ public record ServiceSettings(
         newEvents,
         sessions,
         writeWindowBytes,
-        workerThreads);
+        workerThreads,
+        slowRequestThreshold);
   }
 
   /** Returns a copy with the given session limits. */
@@ -117,7 +123,8 @@ public record ServiceSettings(
         events,
         newLimits,
         writeWindowBytes,
-        workerThreads);
+        workerThreads,
+        slowRequestThreshold);
   }
 
   /** Returns session limits with the given number of sessions and total size of their results. */

@@ -14,6 +14,7 @@ import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -24,7 +25,6 @@ import java.util.stream.Stream;
 /** Logs slow requests, and the {@link Warnings} from periodic readings of a member. */
 public final class WarningLog implements Interceptor, AutoCloseable {
   private static final System.Logger LOG = AsyncLogger.of(WarningLog.class);
-  private static final long SLOW_REQUEST_MILLIS = 300;
   private static final long PERIOD_SECONDS = 3;
 
   /** Certificates and file descriptors take system calls to read, so they are read less often. */
@@ -33,6 +33,7 @@ public final class WarningLog implements Interceptor, AutoCloseable {
   private final ServedMember member;
   private final StoreAccess store;
   private final List<Certificates> clientCertificates;
+  private final long slowRequestNanos;
   private final Warnings warnings = new Warnings(line -> LOG.log(Level.WARNING, line));
   private final LogRateLimiter slowRequests = new LogRateLimiter();
   private final ScheduledExecutorService timer =
@@ -45,10 +46,15 @@ public final class WarningLog implements Interceptor, AutoCloseable {
    *
    * @param clientCertificates a live view of the certificates of the client ports
    */
-  public WarningLog(ServedMember member, StoreAccess store, List<Certificates> clientCertificates) {
+  public WarningLog(
+      ServedMember member,
+      StoreAccess store,
+      List<Certificates> clientCertificates,
+      Duration slowRequestThreshold) {
     this.member = member;
     this.store = store;
     this.clientCertificates = clientCertificates;
+    this.slowRequestNanos = TimeUnit.NANOSECONDS.convert(slowRequestThreshold);
     var _ =
         timer.scheduleWithFixedDelay(this::read, PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
   }
@@ -89,10 +95,14 @@ public final class WarningLog implements Interceptor, AutoCloseable {
 
   private void ended(Call call, long startNanos) {
     long nowNanos = System.nanoTime();
-    long millis = TimeUnit.NANOSECONDS.toMillis(nowNanos - startNanos);
-    if (millis >= SLOW_REQUEST_MILLIS) {
+    if (nowNanos - startNanos > slowRequestNanos) {
+      long millis = TimeUnit.NANOSECONDS.toMillis(nowNanos - startNanos);
       String text =
-          "slow request: " + call.method().name() + " from " + call.client().name() + " took ";
+          "slow request stats: "
+              + call.method().name()
+              + " from "
+              + call.client().name()
+              + " took ";
       String line = slowRequests.pass(text + millis + " ms", nowNanos);
       if (line != null) {
         LOG.log(Level.WARNING, line);

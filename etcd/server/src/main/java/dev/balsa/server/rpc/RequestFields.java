@@ -8,6 +8,7 @@ import com.google.protobuf.WireFormat;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.TxnRequest;
 import java.io.IOException;
 
 /**
@@ -28,8 +29,8 @@ public record RequestFields(long fieldsMax) {
    */
   private static final int FREE_FIELDS = 16;
 
-  /** The recursion limit of protobuf's parser. */
-  private static final int DEPTH_MAX = 100;
+  /** The maximum nesting depth of messages. Each level of a transaction takes two. */
+  public static final int DEPTH_MAX = 2 * TxnRequest.DEPTH_MAX;
 
   /** Returns the limit at which parsing one request takes a quarter of the memory budget. */
   public static RequestFields within(long memoryBytes) {

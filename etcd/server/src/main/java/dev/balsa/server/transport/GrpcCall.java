@@ -1,6 +1,7 @@
 package dev.balsa.server.transport;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
@@ -12,6 +13,7 @@ import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.limits.ClientName;
 import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.RequestFields;
 import dev.balsa.server.rpc.RpcMethod;
 import io.grpc.Context;
 import io.grpc.Deadline;
@@ -157,7 +159,11 @@ final class GrpcCall extends Call {
     Parser<? extends Message> parser = method().prototype().getParserForType();
     try {
       if (isOpen()) {
-        take(DiscardUnknownFieldsParser.wrap(parser).parseFrom(message));
+        CodedInputStream in = message.newCodedInput();
+        in.setRecursionLimit(RequestFields.DEPTH_MAX);
+        Message request = DiscardUnknownFieldsParser.wrap(parser).parseFrom(in);
+        in.checkLastTagWas(0);
+        take(request);
       }
     } catch (IOException e) {
       malformed(e);

@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import dev.balsa.etcd.client.BlockingStream;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.server.TextClient;
@@ -61,12 +64,26 @@ final class HostileClientTest {
   }
 
   @Test
+  void executesTheDeepestPut() {
+    Message txn = TextClient.request("KV/Txn", "success{request_put{key:'a'}}");
+    for (int depth = 2; depth <= 128; depth++) {
+      txn = field(2, field(4, txn.toByteString()).toByteString());
+    }
+    try (EtcdClient client = new EtcdClient(member.running.address())) {
+      client.login("ann", "p");
+      // As a TxnResponse, the response would exceed the recursion limit of the client's parser.
+      client.call(Rpc.write("etcdserverpb.KV/Txn", Empty.getDefaultInstance()), txn);
+    }
+    assertEquals("1", member.login("ann").callOk("KV/Range", "key:'a'").get("count"));
+  }
+
+  @Test
   void rejectsDeepNesting() {
     TextClient ann = member.login("ann");
     Message txn = TxnRequest.getDefaultInstance();
     for (int depth = 1; depth <= 4096; depth++) {
       txn = field(2, field(4, txn.toByteString()).toByteString());
-      if (depth >= 64 && Integer.bitCount(depth) == 1) {
+      if (depth == 129 || depth == 130 || depth == 4096) {
         assertEquals(KvError.TOO_MANY_OPS.text(), send(ann, "KV/Txn", txn).error());
       }
     }
