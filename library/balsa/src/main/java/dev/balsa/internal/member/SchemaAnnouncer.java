@@ -7,6 +7,7 @@ import dev.balsa.internal.machine.SchemaAnnouncement.Subject;
 import dev.balsa.log.directory.MemberId;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -56,7 +57,8 @@ final class SchemaAnnouncer {
   private void announce(MachineType<?, ?, ?> type) throws InterruptedException {
     Subject subject = new Subject(type.name(), MemberId.number(member.identity().memberId()));
     Bytes schema = type.schema().encoded();
-    if (announced.contains(type.name()) && schema.equals(member.machines().schema(subject))) {
+    if (announced.contains(type.name())
+        && Objects.equals(schema, member.machines().schema(subject))) {
       return;
     }
     CompletableFuture<?> write =
