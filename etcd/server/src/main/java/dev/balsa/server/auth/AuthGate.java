@@ -56,6 +56,10 @@ public final class AuthGate implements Interceptor {
             MethodRules.check(method, request, access, member.limits(), member.node().level());
     Consumer<Verdict> decide =
         verdict -> {
+          Access access = verdict.access();
+          if (!access.isUnchecked() && access.rejection(Access::checkLogin) == null) {
+            call.markAuthenticated();
+          }
           verdict.require();
           proceed.run();
         };

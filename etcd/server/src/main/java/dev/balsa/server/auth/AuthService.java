@@ -214,6 +214,7 @@ public final class AuthService implements AutoCloseable {
                   hashers.failed(call);
                   throw failedLogin(JsonWriter.quoted(user.name()));
                 }
+                call.executor().execute(call::markAuthenticated);
                 issueToken(call, user, authRevision);
               });
         });

@@ -18,10 +18,20 @@ import java.util.function.LongSupplier;
  * Limits the number and the memory of a port's connections. A new connection is always admitted. At
  * the limit, it replaces a connection of the address that has the most: the one that has been idle
  * longest, or else the one whose latest request is oldest. Thread-safe.
+ *
+ * <p>A connection replaces only unauthenticated ones until it has authenticated. So that new
+ * clients can do that on a port that is full of authenticated ones, unauthenticated connections may
+ * always take a small allowance, even beyond the limits.
  */
 public final class Connections {
   /** How long a connection counts as busy after it was opened or used, so that it can be served. */
   static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The allowance is this part of each limit, but at least one connection. */
+  private static final int ALLOWANCE_DIVISOR = 16;
+
+  /** Stays below the excess of sockets at which a port stops accepting. */
+  private static final int ALLOWANCE_CONNECTIONS_MAX = 64;
 
   /** An open connection that has been admitted. */
   public static final class Admitted {
@@ -57,9 +67,8 @@ public final class Connections {
   private final long bytesMax;
   private final LimitTracker tracker;
   private final LongSupplier nanoClock;
-  private final Map<InetAddress, Set<Admitted>> byAddress = new HashMap<>();
-  private int count;
-  private long bytes;
+  private final Pool unauthenticated = new Pool();
+  private final Pool authenticated = new Pool();
 
   /** Creates a tracker with the given limits. */
   public Connections(
@@ -73,58 +82,49 @@ public final class Connections {
   /** Admits a connection that takes the given memory, and closes others to make room for it. */
   public Admitted admit(Channel channel, int connectionBytes) {
     Admitted admitted = new Admitted(channel, connectionBytes, nanoClock);
-    List<Admitted> evicted = new ArrayList<>();
+    List<Admitted> evicted;
     synchronized (this) {
-      while (count > 0 && (count >= connectionsMax || bytes + connectionBytes > bytesMax)) {
-        evicted.add(leastUseful(largest(admitted.address)));
-        remove(evicted.getLast());
-      }
-      byAddress.computeIfAbsent(admitted.address, first -> new HashSet<>()).add(admitted);
-      count++;
-      bytes += connectionBytes;
+      int allowance = Math.min(connectionsMax / ALLOWANCE_DIVISOR, ALLOWANCE_CONNECTIONS_MAX);
+      evicted =
+          unauthenticated.add(
+              admitted,
+              Math.max(connectionsMax - authenticated.count, allowance),
+              Math.max(bytesMax - authenticated.bytes, bytesMax / ALLOWANCE_DIVISOR));
     }
-    for (Admitted each : evicted) {
-      tracker.reached(
-          Limit.CONNECTIONS,
-          each.address.getHostAddress(),
-          "closed one of its connections to admit a new one");
-      abort(each.channel);
-    }
+    evicted.forEach(this::evict);
     channel.closeFuture().addListener(closed -> remove(admitted));
     return admitted;
   }
 
-  /** Returns the connections of the address that has the most. The new address loses a tie. */
-  private Set<Admitted> largest(InetAddress arriving) {
-    Set<Admitted> most = Collections.max(byAddress.values(), Comparator.comparingInt(Set::size));
-    Set<Admitted> own = byAddress.getOrDefault(arriving, Set.of());
-    return own.size() == most.size() ? own : most;
+  /** Marks a connection as authenticated, and closes others to make room for it. Idempotent. */
+  public void markAuthenticated(Admitted admitted) {
+    List<Admitted> evicted = List.of();
+    synchronized (this) {
+      if (unauthenticated.remove(admitted)) {
+        evicted = authenticated.add(admitted, connectionsMax, bytesMax);
+      }
+    }
+    evicted.forEach(this::evict);
   }
 
-  private Admitted leastUseful(Set<Admitted> some) {
-    long now = nanoClock.getAsLong();
-    return Collections.max(
-        some,
-        Comparator.comparing((Admitted each) -> !each.busy && now - each.sinceNanos >= GRACE_NANOS)
-            .thenComparingLong(each -> now - each.sinceNanos));
+  private void evict(Admitted admitted) {
+    tracker.reached(
+        Limit.CONNECTIONS,
+        admitted.address.getHostAddress(),
+        "closed one of its connections to admit a new one");
+    abort(admitted.channel);
   }
 
   private synchronized void remove(Admitted admitted) {
-    Set<Admitted> same = byAddress.get(admitted.address);
-    if (same != null && same.remove(admitted)) {
-      count--;
-      bytes -= admitted.bytes;
-      if (same.isEmpty()) {
-        byAddress.remove(admitted.address);
-      }
-    }
+    unauthenticated.remove(admitted);
+    authenticated.remove(admitted);
   }
 
   public synchronized int count() {
-    return count;
+    return unauthenticated.count + authenticated.count;
   }
 
-  /** Returns the maximum number of connections. */
+  /** Returns the maximum number of connections, without the allowance. */
   public int max() {
     return connectionsMax;
   }
@@ -133,7 +133,8 @@ public final class Connections {
   public void closeAll() {
     List<Admitted> all = new ArrayList<>();
     synchronized (this) {
-      byAddress.values().forEach(all::addAll);
+      unauthenticated.byAddress.values().forEach(all::addAll);
+      authenticated.byAddress.values().forEach(all::addAll);
     }
     all.forEach(each -> abort(each.channel));
   }
@@ -148,6 +149,55 @@ public final class Connections {
       channel.close();
     } else {
       first.close();
+    }
+  }
+
+  /** Connections that may replace each other. Guarded by the enclosing instance. */
+  private final class Pool {
+    private final Map<InetAddress, Set<Admitted>> byAddress = new HashMap<>();
+    private int count;
+    private long bytes;
+
+    /** Adds a connection, and returns those that were removed to keep the given limits. */
+    List<Admitted> add(Admitted admitted, int countLimit, long bytesLimit) {
+      List<Admitted> evicted = new ArrayList<>();
+      while (count > 0 && (count >= countLimit || bytes + admitted.bytes > bytesLimit)) {
+        evicted.add(leastUseful(largest(admitted.address)));
+        remove(evicted.getLast());
+      }
+      byAddress.computeIfAbsent(admitted.address, first -> new HashSet<>()).add(admitted);
+      count++;
+      bytes += admitted.bytes;
+      return evicted;
+    }
+
+    /** Returns the connections of the address that has the most. The new address loses a tie. */
+    private Set<Admitted> largest(InetAddress arriving) {
+      Set<Admitted> most = Collections.max(byAddress.values(), Comparator.comparingInt(Set::size));
+      Set<Admitted> own = byAddress.getOrDefault(arriving, Set.of());
+      return own.size() == most.size() ? own : most;
+    }
+
+    private Admitted leastUseful(Set<Admitted> some) {
+      long now = nanoClock.getAsLong();
+      return Collections.max(
+          some,
+          Comparator.comparing(
+                  (Admitted each) -> !each.busy && now - each.sinceNanos >= GRACE_NANOS)
+              .thenComparingLong(each -> now - each.sinceNanos));
+    }
+
+    boolean remove(Admitted admitted) {
+      Set<Admitted> same = byAddress.get(admitted.address);
+      if (same == null || !same.remove(admitted)) {
+        return false;
+      }
+      count--;
+      bytes -= admitted.bytes;
+      if (same.isEmpty()) {
+        byAddress.remove(admitted.address);
+      }
+      return true;
     }
   }
 }

@@ -18,7 +18,7 @@ record FairShare(long capacity) {
   }
 
   /** Returns the memory that large reservations must leave free. */
-  private long headroom() {
+  long headroom() {
     return capacity / 16;
   }
 

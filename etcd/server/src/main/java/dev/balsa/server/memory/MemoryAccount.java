@@ -30,6 +30,7 @@ public final class MemoryAccount {
   /** When the connection last counted as making progress. */
   long progressNanos;
 
+  boolean authenticated;
   boolean closed;
 
   MemoryAccount(

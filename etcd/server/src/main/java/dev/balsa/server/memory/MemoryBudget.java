@@ -6,7 +6,7 @@ import dev.balsa.server.limits.ClientAccount;
 import dev.balsa.server.limits.Limit;
 import dev.balsa.server.limits.LimitTracker;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A reservation that exceeds its client's {@link FairShare} waits. Waiting clients, and the
  * connections of each, are served round-robin. Memory is reclaimed from a connection that stalls
  * while others wait, and from the largest holders when the budget or the JVM runs out.
+ * Unauthenticated connections lose their memory first, and none is reclaimed for them from
+ * authenticated ones.
  */
 public final class MemoryBudget {
   /** How long a connection may stall, and another may wait, before memory is reclaimed. */
@@ -48,6 +50,7 @@ public final class MemoryBudget {
   private final SequencedSet<ClientMemory> waiting = new LinkedHashSet<>();
   private List<Runnable> callbacks = new ArrayList<>();
   private int waitingAccounts;
+  private long unauthenticatedBytes;
   private long limit;
 
   /** Creates an unused budget of the given number of bytes. */
@@ -69,7 +72,16 @@ public final class MemoryBudget {
     ClientMemory memory = clients.computeIfAbsent(client.name(), ClientMemory::new);
     MemoryAccount account = new MemoryAccount(this, memory, close, nanoClock.getAsLong());
     memory.accounts.add(account);
+    memory.unauthenticated.add(account);
     return account;
+  }
+
+  /** Records that the connection of an account has authenticated. Idempotent. */
+  public synchronized void markAuthenticated(MemoryAccount account) {
+    if (account.client.unauthenticated.remove(account)) {
+      account.authenticated = true;
+      unauthenticatedBytes -= account.usage.total();
+    }
   }
 
   /** Returns the largest size that a reservation can wait for, which is 3/8 of the budget. */
@@ -98,7 +110,7 @@ public final class MemoryBudget {
       dequeue(reservation);
       long delta = bytes - reservation.bytes;
       if (delta > 0 && reservation.use == Use.STATE) {
-        makeRoomForState(account.client, delta);
+        makeRoomForState(account, delta);
       }
       boolean overtakes =
           reservation.bytes == 0
@@ -229,6 +241,7 @@ public final class MemoryBudget {
     account.usage.add(use, delta);
     account.client.usage.add(use, delta);
     all.add(use, delta);
+    unauthenticatedBytes += account.authenticated ? 0 : delta;
   }
 
   private static void index(Reservation reservation) {
@@ -269,6 +282,7 @@ public final class MemoryBudget {
       charge(account, use, -account.usage.of(use));
     }
     account.client.accounts.remove(account);
+    account.client.unauthenticated.remove(account);
     if (account.client.accounts.isEmpty()) {
       clients.remove(account.client.name);
     }
@@ -314,6 +328,7 @@ public final class MemoryBudget {
    */
   private void shedStalled(long now) {
     long wanted = 0;
+    long wantedByAuthenticated = 0;
     long leastHeld = Long.MAX_VALUE;
     for (ClientMemory client : waiting) {
       for (MemoryAccount account : client.waiting) {
@@ -321,6 +336,7 @@ public final class MemoryBudget {
           Reservation.Pending pending = Objects.requireNonNull(next.pending);
           if (now - pending.sinceNanos() >= STALL_NANOS) {
             wanted += pending.bytes();
+            wantedByAuthenticated += account.authenticated ? pending.bytes() : 0;
             leastHeld = Math.min(leastHeld, client.usage.buffers());
           }
         }
@@ -335,9 +351,12 @@ public final class MemoryBudget {
                 .forEach(stalled::add));
       }
     }
-    stalled.sort(comparingLong(each -> -each.account.usage.buffers()));
-    long target = all.total() - wanted;
+    stalled.sort(
+        Comparator.comparing((Reservation each) -> each.account.authenticated)
+            .thenComparingLong(each -> -each.account.usage.buffers()));
+    long before = all.total();
     for (Reservation each : stalled) {
+      long target = before - (each.account.authenticated ? wantedByAuthenticated : wanted);
       if (all.total() > target && !each.account.closed) {
         shed(each, Limit.MEMORY, "it made no progress while other requests waited for memory");
       }
@@ -354,9 +373,9 @@ public final class MemoryBudget {
   }
 
   /** A call cannot wait for state, so others may lose connections to make room for it. */
-  private void makeRoomForState(ClientMemory needy, long delta) {
+  private void makeRoomForState(MemoryAccount needy, long delta) {
     boolean displaced = true;
-    while (displaced && !share.hasRoomForState(needy.usage, delta, all)) {
+    while (displaced && !share.hasRoomForState(needy.client.usage, delta, all)) {
       displaced = displace(needy, delta, usage -> usage.of(Use.STATE));
     }
     // Forced charges, such as partial requests, can fill the budget beyond their client's share.
@@ -365,33 +384,55 @@ public final class MemoryBudget {
     }
   }
 
-  /** Closes the largest connection of the largest client, if that holds twice as much. */
-  private boolean displace(ClientMemory needy, long delta, ToLongFunction<Usage> size) {
-    ClientMemory client =
-        Collections.max(clients.values(), comparingLong(each -> size.applyAsLong(each.usage)));
-    if (size.applyAsLong(client.usage) / 2 <= size.applyAsLong(needy.usage) + delta) {
+  /**
+   * Closes the largest connection of the largest client, if that holds twice as much or must yield
+   * to an authenticated one.
+   */
+  private boolean displace(MemoryAccount needy, long delta, ToLongFunction<Usage> size) {
+    boolean unauthenticatedOnly = !needy.authenticated || unauthenticatedGoFirst();
+    ClientMemory client = largestClient(unauthenticatedOnly, size);
+    boolean hasPriority = needy.authenticated && unauthenticatedOnly;
+    if (!hasPriority
+        && size.applyAsLong(client.usage) / 2 <= size.applyAsLong(needy.client.usage) + delta) {
       return false;
     }
     shedPart(
-        Collections.max(client.accounts, comparingLong(each -> size.applyAsLong(each.usage))),
+        client.largestAccount(unauthenticatedOnly, size),
         Limit.MEMORY,
         "it left no memory for the calls of other clients");
     return true;
+  }
+
+  /** Within the headroom, they cause no shortage, and handshakes and health checks must survive. */
+  private boolean unauthenticatedGoFirst() {
+    return unauthenticatedBytes > share.headroom();
+  }
+
+  private ClientMemory largestClient(boolean unauthenticatedOnly, ToLongFunction<Usage> size) {
+    return clients.values().stream()
+        .filter(each -> !unauthenticatedOnly || !each.unauthenticated.isEmpty())
+        .max(comparingLong(each -> size.applyAsLong(each.usage)))
+        .orElseThrow();
   }
 
   /** Frees memory of the largest clients: their oldest views, or else their largest connections. */
   private void shedLargest(long bytes, long accountBytesMin, Limit reached) {
     long target = all.total() - bytes;
     while (all.total() > target && !clients.isEmpty()) {
-      ClientMemory client =
-          Collections.max(clients.values(), comparingLong(each -> each.usage.total()));
-      MemoryAccount account =
-          Collections.max(client.accounts, comparingLong(each -> each.usage.total()));
+      MemoryAccount account = largestAccount(unauthenticatedGoFirst());
+      if (account.usage.total() <= accountBytesMin) {
+        account = largestAccount(false);
+      }
       if (account.usage.total() <= accountBytesMin) {
         return;
       }
       shedPart(account, reached, "the member is short of memory, and this client holds the most");
     }
+  }
+
+  private MemoryAccount largestAccount(boolean unauthenticatedOnly) {
+    return largestClient(unauthenticatedOnly, Usage::total)
+        .largestAccount(unauthenticatedOnly, Usage::total);
   }
 
   /** Cancels the oldest reader of a connection that mostly holds views, or else closes it. */

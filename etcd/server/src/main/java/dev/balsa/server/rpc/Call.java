@@ -111,6 +111,9 @@ public abstract class Call extends Exchange {
     rule = newRule;
   }
 
+  /** Records that the call's connection has presented a valid password or token. */
+  public void markAuthenticated() {}
+
   /** Returns the client's current credentials. This counts as a use of its token. */
   public final Caller caller() {
     return caller.get();

@@ -42,6 +42,7 @@ final class ClientConnection extends ChannelDuplexHandler {
 
   final Channel channel;
   final Connections.Admitted admitted;
+  private final Connections connections;
   private final InetAddress address;
   private final ReadScheduler scheduler;
   private final MemoryBudget budget;
@@ -55,6 +56,7 @@ final class ClientConnection extends ChannelDuplexHandler {
   private long queuedBytes;
   private long offeredBytes;
   private long sentBytes;
+  private boolean authenticated;
   private boolean sampling;
   private boolean backlogged;
   private boolean held;
@@ -79,6 +81,7 @@ final class ClientConnection extends ChannelDuplexHandler {
       ClientLimits clientLimits) {
     this.channel = channel;
     this.fixedBytes = fixedBytes;
+    this.connections = connections;
     this.scheduler = scheduler;
     this.budget = budget;
     this.clientLimits = clientLimits;
@@ -111,6 +114,16 @@ final class ClientConnection extends ChannelDuplexHandler {
     if (!clientName.equals(charges.clientName())) {
       charges.account().close();
       charges = open(clientName);
+      markAuthenticated();
+    }
+  }
+
+  /** Protects the connection from unauthenticated ones for as long as it is open. */
+  void markAuthenticated() {
+    if (!authenticated) {
+      authenticated = true;
+      budget.markAuthenticated(memory());
+      connections.markAuthenticated(admitted);
     }
   }
 

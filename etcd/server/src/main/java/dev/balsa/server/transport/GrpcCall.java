@@ -216,6 +216,11 @@ final class GrpcCall extends Call {
   }
 
   @Override
+  public void markAuthenticated() {
+    connection.client.markAuthenticated();
+  }
+
+  @Override
   public boolean isLocal() {
     return ClientName.isLocal(connection.client.channel);
   }

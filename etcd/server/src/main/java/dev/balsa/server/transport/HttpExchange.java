@@ -317,6 +317,10 @@ public final class HttpExchange extends Exchange {
     return ClientName.origin(context.channel());
   }
 
+  void markAuthenticated() {
+    Objects.requireNonNull(connection).markAuthenticated();
+  }
+
   boolean isLocal() {
     return ClientName.isLocal(context.channel());
   }

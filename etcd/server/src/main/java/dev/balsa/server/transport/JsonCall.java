@@ -159,6 +159,11 @@ public final class JsonCall extends Call {
   }
 
   @Override
+  public void markAuthenticated() {
+    exchange.markAuthenticated();
+  }
+
+  @Override
   public boolean isLocal() {
     return exchange.isLocal();
   }

@@ -5,6 +5,7 @@ import dev.balsa.server.RunningMember;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.TextClient;
 import dev.balsa.server.config.AuthSettings;
+import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.rpc.ServedMember;
 import java.io.IOException;
@@ -28,7 +29,11 @@ final class SecuredMember implements AutoCloseable {
   private final List<Runnable> closers = new ArrayList<>();
 
   SecuredMember(Path directory, AuthSettings settings) throws IOException {
-    running = new RunningMember(directory.resolve("data"), TestSettings.SERVER.with(settings));
+    this(directory, TestSettings.SERVER.with(settings));
+  }
+
+  SecuredMember(Path directory, ServerSettings settings) throws IOException {
+    running = new RunningMember(directory.resolve("data"), settings);
     closers.add(running::close);
     anonymous = client(running.address(), null, null);
     for (String name : List.of("root", "ann")) {

@@ -7,7 +7,10 @@ import java.math.BigInteger;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which connection is evicted, using a fake clock. */
 class ConnectionsTest {
@@ -124,5 +127,29 @@ class ConnectionsTest {
     assertThat(List.of("", longest, longest + "x"))
         .map(subject -> ClientName.of(subject, BigInteger.TEN))
         .containsExactly("certificate a", longest, "certificate a");
+  }
+
+  private From authenticate(String address) {
+    From channel = new From(address);
+    nowNanos++;
+    connections.markAuthenticated(connections.admit(channel, 10));
+    return channel;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"64, 100000", "10000, 640"})
+  void onlyAuthenticatedConnectionReplacesAuthenticatedOne(int connectionsMax, long bytesMax) {
+    connections = new Connections(connectionsMax, bytesMax, tracker, () -> nowNanos);
+    List<From> watches = Stream.generate(() -> authenticate("10.0.0.1")).limit(64).toList();
+    for (int i = 0; i < 4000; i++) {
+      open("10.0.1." + i % 100, false);
+    }
+    assertThat(watches).allMatch(From::isOpen);
+    assertThat(connections.count()).as("the limit and the allowance").isEqualTo(64 + 4);
+
+    assertThat(authenticate("10.0.0.2").isOpen()).isTrue();
+    assertThat(watches).filteredOn(From::isOpen).hasSize(63);
+    connections.closeAll();
+    assertThat(connections.count()).isZero();
   }
 }

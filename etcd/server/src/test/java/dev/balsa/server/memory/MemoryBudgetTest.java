@@ -427,4 +427,52 @@ class MemoryBudgetTest {
 
     assertThat(budget.usedBytes()).isZero();
   }
+
+  private MemoryAccount authenticate(String name) {
+    MemoryAccount account = connect(name);
+    budget.markAuthenticated(account);
+    return account;
+  }
+
+  @Test
+  void unauthenticatedCallDoesNotDisplaceAuthenticatedConnection() {
+    force(authenticate("a"), Use.STATE, CAPACITY / 2);
+    assertThat(connect("b").newReservation(Use.STATE).tryResize(4096)).isFalse();
+    assertThat(events).isEmpty();
+    assertThat(authenticate("c").newReservation(Use.STATE).tryResize(4096)).isTrue();
+    assertThat(events).containsExactly("closed a");
+  }
+
+  @Test
+  void unauthenticatedConnectionsYieldToAuthenticatedCall() {
+    force(authenticate("a"), Use.STATE, 20 * MIB);
+    "bcdefghijklm"
+        .chars()
+        .forEach(name -> force(connect(Character.toString(name)), Use.STATE, MIB));
+    assertThat(authenticate("z").newReservation(Use.STATE).tryResize(MIB)).isTrue();
+    assertThat(events).hasSize(2).doesNotContain("closed a");
+  }
+
+  @Test
+  void unauthenticatedConnectionsAreClosedFirstUnlessTheyHoldLittle() {
+    Reservation largest = force(authenticate("a"), Use.RESPONSE, 30 * MIB);
+    force(connect("probe"), Use.STATE, 4096);
+    force(connect("b"), Use.REQUEST, 20 * MIB);
+    force(connect("c"), Use.REQUEST, 19 * MIB);
+    assertThat(events).containsExactly("closed b");
+    largest.forceResize(CAPACITY);
+    assertThat(events).containsExactly("closed b", "closed c", "closed a");
+  }
+
+  @Test
+  void unauthenticatedWaiterDoesNotCloseStalledAuthenticatedConnection() {
+    force(authenticate("a"), Use.RESPONSE, 50 * MIB).awaitClient(true);
+    MemoryAccount waiter = connect("b");
+    ask(waiter, 20 * MIB, "b");
+    pass(MemoryBudget.STALL_NANOS);
+    assertThat(events).isEmpty();
+    budget.markAuthenticated(waiter);
+    pass(1);
+    assertThat(events).containsExactly("closed a", "granted b");
+  }
 }
