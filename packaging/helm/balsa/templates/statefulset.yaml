@@ -95,7 +95,9 @@ spec:
             - --listen-client-urls={{ $scheme }}://0.0.0.0:2379
             - --listen-metrics-urls=http://0.0.0.0:2381
             {{- if gt (int .Values.replicas) 1 }}
-            - --rejoin # a member whose volume is lost or corrupt copies the data from the others
+            # A member whose volume is lost or corrupt copies the data from the others, and a cluster
+            # forms only when all its members are present.
+            - --rejoin
             {{- end }}
             {{- if .Values.tls.enabled }}
             - --cert-file=/tls/server/tls.crt

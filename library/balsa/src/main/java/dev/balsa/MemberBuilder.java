@@ -216,7 +216,12 @@ public interface MemberBuilder {
   /**
    * Recovers from the loss of the data directory. If it is corrupt or fenced at startup, the member
    * moves its contents to a subdirectory {@code lost-N}, copies the state from the leader, and
-   * votes again once it has caught up. This requires a majority of the other members.
+   * votes again once it has caught up. This requires a majority of the other members. The
+   * subdirectory is deleted as soon as the leader has accepted the member, to make room for the
+   * copy.
+   *
+   * <p>With this setting, a new or restored cluster forms only when all its initial members are
+   * running. Otherwise, a majority that has lost its data would form an empty cluster.
    *
    * <p>An empty or outdated directory is only detected when the member reaches a peer. {@link
    * Balsa#terminated} then fails with {@link BalsaStartException.Kind#FENCED}, and the member

@@ -130,7 +130,7 @@ class RejoiningTest {
       }
       try (EmbeddedMember three = start(3)) {
         awaitMember3(one);
-        assertThat(Files.exists(data(3).resolve("lost-1").resolve("0000000001.segment"))).isTrue();
+        Await.until("the old data is deleted", () -> Files.notExists(data(3).resolve("lost-1")));
         assertThat(three.map("m", String.class).get("a")).isEqualTo("1");
         assertThat(two.terminated().isDone()).isFalse();
       }
@@ -357,5 +357,80 @@ class RejoiningTest {
         .isThrownBy(() -> alone.start(1))
         .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.CORRUPT));
     assertThat(Files.exists(data(1).resolve("lost-1"))).isFalse();
+  }
+
+  @Test
+  void rejoinsOnVolumeThatCannotHoldTwoCopies() throws Exception {
+    cluster =
+        cluster.settings(
+            Clusters.SETTINGS.with(Clusters.SETTINGS.log().withSizes(4 << 20, 2 << 20)));
+    String value = "v".repeat(200_000);
+    int keys = 100;
+    try (SmallDisk disk = SmallDisk.at(data(3), 64)) {
+      try (EmbeddedMember one = start(1);
+          EmbeddedMember two = start(2);
+          EmbeddedMember three = start(3)) {
+        assertThat(two.waitUntilReady(Await.TIMEOUT)).isTrue();
+        for (int key = 0; key < keys; key++) {
+          one.map("m", String.class).put("k" + key, value);
+        }
+        assertThat(three.map("m", String.class).get("k0")).isEqualTo(value);
+      }
+      // Less than a segment remains free.
+      Path slack = Files.write(data(3).resolve("slack"), new byte[1 << 20]);
+      disk.fill();
+      Files.delete(slack);
+      Files.delete(data(3).resolve("identity.a"));
+      Files.delete(data(3).resolve("identity.b"));
+
+      Path archive = data(3).resolve("lost-1");
+      start(3).close();
+      start(3).close();
+      assertThat(archive).as("not accepted yet").isDirectoryContaining("glob:**.segment");
+
+      try (EmbeddedMember one = start(1);
+          EmbeddedMember two = start(2);
+          EmbeddedMember three = start(3)) {
+        awaitMember3(one);
+        awaitMember3(two);
+        assertThat(three.map("m", String.class).get("k" + (keys - 1))).isEqualTo(value);
+      }
+      assertThat(archive).doesNotExist();
+    }
+  }
+
+  @Test
+  void wipedMajorityDoesNotFormNewCluster() throws Exception {
+    try (EmbeddedMember one = start(1);
+        EmbeddedMember two = start(2);
+        EmbeddedMember three = start(3)) {
+      for (EmbeddedMember each : List.of(one, two, three)) {
+        assertThat(each.waitUntilReady(Await.TIMEOUT)).isTrue();
+      }
+    }
+    delete(data(1));
+    delete(data(2));
+    List<String> rejections = new CopyOnWriteArrayList<>();
+    cluster =
+        cluster.netListener(event -> {
+          if (event instanceof NetEvent.Rejected rejected) {
+            rejections.add(rejected.text());
+          }
+        });
+    try (EmbeddedMember one = start(1);
+        EmbeddedMember two = start(2)) {
+      Await.until(
+          "they have met repeatedly", () -> rejections.size() >= 8 || one.leader().isPresent());
+      assertThat(one.leader()).isEmpty();
+      assertThat(rejections).anyMatch(text -> text.contains("waiting for members [3]"));
+      try (EmbeddedMember three = start(3)) {
+        for (EmbeddedMember wiped : List.of(one, two)) {
+          assertThatThrownBy(() -> Await.result(wiped.terminated()))
+              .hasCauseInstanceOf(BalsaStartException.class);
+          assertThat(wiped.raftNode().status().lastIndex()).isZero();
+        }
+        assertThat(three.terminated()).isNotDone();
+      }
+    }
   }
 }

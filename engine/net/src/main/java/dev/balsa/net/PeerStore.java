@@ -8,6 +8,7 @@ import dev.balsa.node.EntriesLostException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -16,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Persists the peer information that a transport reports, and detects when this member is fenced
- * (see docs/server/identity.md). Writes on a dedicated thread, so that network I/O does not wait
- * for the disk. Thread-safe.
+ * (see docs/server/identity.md). Deletes the previous data of a replacement once it has joined.
+ * Writes on a dedicated thread, so that network I/O does not wait for the disk. Thread-safe.
  */
 public final class PeerStore implements NetListener, AutoCloseable {
   private static final System.Logger LOG = AsyncLogger.of(PeerStore.class);
@@ -54,6 +55,8 @@ public final class PeerStore implements NetListener, AutoCloseable {
   public PeerStore(DataDirectory directory, boolean trustsAnyPeer) {
     this.directory = directory;
     this.trustsAnyPeer = trustsAnyPeer;
+    // The previous process may have ended between joining and deleting.
+    write(this::deleteReplacedData);
     var unused =
         writer.scheduleWithFixedDelay(
             this::checkInPlace, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
@@ -110,6 +113,18 @@ public final class PeerStore implements NetListener, AutoCloseable {
             writer)
         .orTimeout(WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS)
         .join();
+    write(this::deleteReplacedData);
+  }
+
+  /** This cannot wait until the member has caught up, because a volume need not hold two copies. */
+  private void deleteReplacedData() {
+    try {
+      for (Path deleted : directory.deleteReplacedData()) {
+        LOG.log(Level.INFO, "deleted " + deleted + ": the cluster has accepted the replacement");
+      }
+    } catch (IOException e) {
+      LOG.log(Level.ERROR, "cannot delete the lost-N directories in " + directory.path(), e);
+    }
   }
 
   private void rejected(NetEvent.Rejected rejected) {

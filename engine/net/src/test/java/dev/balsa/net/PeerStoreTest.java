@@ -9,6 +9,7 @@ import dev.balsa.net.NetEvent.Rejected;
 import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -73,5 +74,28 @@ class PeerStoreTest {
       blank.close();
       assertThat(blank.fenced().isDone()).isFalse();
     }
+  }
+
+  @Test
+  void deletesAllReplacedDataAtStartOnlyIfReplacementHasJoined() throws Exception {
+    DataDirectory.open(temp, 7, 3, Bootstrap.JOINING).close();
+    Path first = DataDirectory.setAside(temp);
+    Path second = DataDirectory.setAside(temp);
+    Path foreign = Files.createDirectory(temp.resolve("lost-1.kept"));
+    try (DataDirectory directory = DataDirectory.open(temp, 7, 3, Bootstrap.JOINING)) {
+      startAndStop(directory);
+      assertThat(first).isNotEmptyDirectory();
+      directory.joined(5);
+      startAndStop(directory);
+    }
+    assertThat(first).doesNotExist();
+    assertThat(second).doesNotExist();
+    assertThat(foreign).exists();
+  }
+
+  private static void startAndStop(DataDirectory directory) {
+    PeerStore store = new PeerStore(directory);
+    store.close();
+    Await.until("the queued writes have ended", store::isClosed);
   }
 }

@@ -139,6 +139,18 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
     return DirectoryArchive.setAside(directory);
   }
 
+  /**
+   * Deletes the data that was {@linkplain #setAside set aside}, if this member is a replacement
+   * that has {@linkplain #joined joined} its cluster. Thread-safe.
+   *
+   * @return the deleted subdirectories
+   * @throws IOException if an I/O error occurs; the call may be retried
+   */
+  public List<Path> deleteReplacedData() throws IOException {
+    boolean isAccepted = MemberId.isSuccessor(identity().memberId()) && identity().formedId() != 0;
+    return isAccepted ? DirectoryArchive.deleteAll(directory) : List.of();
+  }
+
   /** Returns this member's identity, including the current boot counter. */
   public Identity identity() {
     return identityFile.identity();

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Moves a member's data aside so that the member restarts with a new ID. */
 final class DirectoryArchive {
@@ -31,7 +32,10 @@ final class DirectoryArchive {
 
   private DirectoryArchive() {}
 
-  /** Moves the member's data, and no other file, to a new subdirectory and returns it. */
+  /**
+   * Moves the member's data, and no other file, to a new subdirectory and returns it. Files that
+   * only reserve space are deleted, which makes room for the replacement's first segment.
+   */
   static Path setAside(Path directory) throws IOException {
     DirectoryLock lock = DirectoryLock.acquire(directory);
     try {
@@ -44,6 +48,11 @@ final class DirectoryArchive {
   /** Like {@link #setAside}, for a caller that holds the lock. */
   static Path moveAll(Path directory) throws IOException {
     FileDisk disk = FileDisk.at(directory.toRealPath());
+    for (String name : disk.list()) {
+      if (SegmentHeader.idOfSpare(name) > 0 || RESERVE.matcher(name).matches()) {
+        disk.delete(name);
+      }
+    }
     disk.createEmpty(MARK);
     disk.sync();
     Path archive = freeDirectory(directory);
@@ -60,6 +69,21 @@ final class DirectoryArchive {
       disk.sync();
     }
     return archive;
+  }
+
+  /** Deletes the subdirectories that {@link #setAside} has created, and returns them. */
+  static List<Path> deleteAll(Path directory) throws IOException {
+    List<Path> archives;
+    try (Stream<Path> files = Files.list(directory)) {
+      archives =
+          files
+              .filter(file -> String.valueOf(file.getFileName()).matches(DIRECTORY + "[0-9]+"))
+              .toList();
+    }
+    for (Path archive : archives) {
+      DataDirectory.deleteTree(archive);
+    }
+    return archives;
   }
 
   static boolean isData(String name) {

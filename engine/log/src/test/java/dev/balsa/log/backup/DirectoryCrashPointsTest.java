@@ -20,6 +20,7 @@ import dev.balsa.log.directory.DirectoryConversion;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.files.FileDrafts;
 import dev.balsa.log.files.ListedFile;
+import dev.balsa.log.segments.SegmentHeader;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotReader;
 import dev.balsa.testing.FaultsTest;
@@ -149,7 +150,7 @@ class DirectoryCrashPointsTest {
   private List<String> notSetAside(Path directory) throws IOException {
     Map<String, ByteBuffer> files = CrashPoints.files(directory);
     List<String> names = new ArrayList<>(source.keySet());
-    names.remove("lock");
+    names.removeIf(name -> name.matches("lock|reserve") || SegmentHeader.idOfSpare(name) > 0);
     files.forEach((path, content) -> {
       String name = path.replaceFirst("^lost-\\d/", "");
       if (!name.equals(path) && content.equals(source.get(name))) {

@@ -51,7 +51,8 @@ class DirectoryArchiveTest {
     assertThat(DataDirectory.setAside(directory)).isEqualTo(directory.resolve("lost-1"));
     assertThat(names(directory)).containsExactly("lock", "lost-1", "successor");
     assertThat(names(directory.resolve("lost-1")))
-        .containsExactlyElementsOf(kept.stream().filter(name -> !name.equals("lock")).toList());
+        .containsExactlyElementsOf(
+            kept.stream().filter(name -> !name.matches("lock|reserve")).toList());
 
     Identity successor = begin(directory);
     assertThat(MemberId.isSuccessor(successor.memberId())).isTrue();

@@ -8,11 +8,17 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.admission.Verdict.Reject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bootstrap ID of a member, and the rules by which a restored member obtains one. Not
- * thread-safe.
+ * The bootstrap ID of a member, and the rules by which a restored member obtains one and a member
+ * without data waits for the others. Not thread-safe.
  */
 final class Formation {
   /*
@@ -21,10 +27,18 @@ final class Formation {
    * majority. A member does not adopt an ID from a peer that has recorded a different directory for
    * its number. Any two majorities overlap, so the members of a second restore cannot form a
    * majority under the ID of the first.
+   *
+   * A majority that has lost its data looks like a new cluster, and only the remaining members can
+   * tell the difference. After requireAll, a member therefore admits no peer until it has heard of
+   * every initial voter from peers that do not know it by another directory. It records no peer
+   * before that, so it waits again after a restart, and vouches for nobody in its own handshakes.
    */
   private final Identity own;
   private final KnownPeers known;
   private final FounderElection election;
+  private final Set<Long> awaited = new TreeSet<>();
+  private final Map<Long, KnownPeer> present = new TreeMap<>();
+  private boolean requiresAll;
   private long bootstrapId;
 
   Formation(Identity own, int voters, KnownPeers known) {
@@ -32,6 +46,28 @@ final class Formation {
     this.known = known;
     this.election = new FounderElection(own.memberId(), voters);
     this.bootstrapId = own.bootstrapId();
+  }
+
+  /** See {@link Admission#requireAll}. */
+  void requireAll(List<Long> initialVoters) {
+    requiresAll = true;
+    if (Bootstrap.isUnformed(bootstrapId)) {
+      election.requireAll();
+    } else {
+      awaited.addAll(initialVoters);
+      awaited.remove(own.memberId());
+    }
+  }
+
+  /**
+   * Returns whether a peer knows that this member has lost its data. The handshake must continue,
+   * so that the peer can say so, but the peer must not be recorded.
+   */
+  boolean isDisputedBy(Hello theirs) {
+    return requiresAll
+        && theirs.known().stream()
+            .anyMatch(peer ->
+                peer.memberId() == own.memberId() && peer.directoryId() != own.directoryId());
   }
 
   long bootstrapId() {
@@ -62,10 +98,10 @@ final class Formation {
     long there = theirs.identity().bootstrapId();
     boolean eitherUnformed = Bootstrap.isUnformed(bootstrapId) || Bootstrap.isUnformed(there);
     if (bootstrapId == 0 || there == 0) {
-      return eitherUnformed ? notFormed() : null;
+      return eitherUnformed ? notFormed() : checkAllPresent(theirs);
     }
     if (!eitherUnformed || !Bootstrap.haveSameOrigin(bootstrapId, there)) {
-      return bootstrapId == there ? null : otherCluster(there);
+      return bootstrapId == there ? checkAllPresent(theirs) : otherCluster(there);
     }
     if (!Bootstrap.isUnformed(there)) {
       return adopt(theirs);
@@ -78,6 +114,29 @@ final class Formation {
           Bootstrap.formed(bootstrapId, own.incarnationAt(own.bootCounter()) >>> Integer.SIZE);
     }
     return notFormed();
+  }
+
+  private @Nullable Reject checkAllPresent(Hello theirs) {
+    if (awaited.isEmpty() || isDisputedBy(theirs)) {
+      return null;
+    }
+    List<KnownPeer> peers = new ArrayList<>(theirs.known());
+    peers.add(theirs.identity().knownPeer());
+    for (KnownPeer peer : peers) {
+      long number = MemberId.number(peer.memberId());
+      if (awaited.remove(number) || present.containsKey(number)) {
+        present.put(number, peer);
+      }
+    }
+    if (!awaited.isEmpty()) {
+      return new Reject(
+          NOT_FORMED,
+          ("member %s has no data and is waiting for members %s; with --rejoin (rejoin() in the "
+                  + "library), a cluster forms only when all its initial members are present")
+              .formatted(own.memberId(), awaited));
+    }
+    present.values().forEach(known::learn);
+    return null;
   }
 
   private @Nullable Reject adopt(Hello theirs) {
@@ -97,10 +156,11 @@ final class Formation {
     return null;
   }
 
-  private static Reject notFormed() {
+  private Reject notFormed() {
     return new Reject(
         NOT_FORMED,
-        "the restored cluster is still forming, which requires a majority of its members");
+        "the restored cluster is still forming, which requires %s of its members"
+            .formatted(requiresAll ? "all" : "a majority"));
   }
 
   private Reject otherCluster(long there) {

@@ -26,13 +26,20 @@ final class FounderElection {
   private final long self;
   private final int voters;
   private final Map<Long, KnownPeer> supporters = new TreeMap<>();
+  private int quorum;
   private long vote;
   private long voteRenewedNanos;
 
   FounderElection(long self, int voters) {
     this.self = self;
     this.voters = voters;
+    this.quorum = voters / 2 + 1;
     this.vote = self;
+  }
+
+  /** Requires the votes of all members instead of a majority. */
+  void requireAll() {
+    quorum = voters;
   }
 
   /** Returns the member that this one votes for, which is itself while it is a candidate. */
@@ -56,7 +63,7 @@ final class FounderElection {
     } else {
       supporters.remove(from);
     }
-    return 2 * (supporters.size() + 1) > voters;
+    return supporters.size() + 1 >= quorum;
   }
 
   /** Returns the peers that have voted for this member. */

@@ -60,7 +60,7 @@ public enum RejectionReason {
    * members.
    */
   BOOTSTRAP_MISMATCH(17),
-  /** One side was restored and has not yet stored the ID of its cluster. */
+  /** One side is waiting for its cluster to form, or has not yet stored the ID of its cluster. */
   NOT_FORMED(18);
 
   private final int number;

@@ -15,8 +15,12 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests members that were restored separately from one backup with identical flags. */
+/**
+ * Tests how members that are empty, or were restored separately from one backup, form a cluster.
+ */
 class FormationTest {
   private static final int RUNS = 300;
 
@@ -29,13 +33,29 @@ class FormationTest {
     }
   }
 
+  private static List<Long> voters(int size) {
+    return LongStream.rangeClosed(1, size).boxed().toList();
+  }
+
   private Member restored(long id, int size, long backup) {
-    List<Long> voters = LongStream.rangeClosed(1, size).boxed().toList();
+    return member(id, size, Bootstrap.unformed(7, voters(size), List.of(backup)));
+  }
+
+  /** Returns new directories for all members of a cluster with rejoining enabled, in any order. */
+  private List<Member> rejoining(Bootstrap bootstrap) {
+    List<Member> all = new ArrayList<>();
+    bootstrap.voters().forEach(id -> all.add(member(id, bootstrap.voters().size(), bootstrap)));
+    all.forEach(each -> each.admission().requireAll(bootstrap.voters()));
+    Collections.shuffle(all, random);
+    return all;
+  }
+
+  private Member member(long id, int size, Bootstrap bootstrap) {
     Map<Long, InetSocketAddress> addresses = new TreeMap<>();
-    voters.forEach(each -> addresses.put(each, InetSocketAddress.createUnresolved("m" + each, 1)));
-    long unformed = Bootstrap.unformed(7, voters, List.of(backup)).id();
+    voters(size)
+        .forEach(each -> addresses.put(each, InetSocketAddress.createUnresolved("m" + each, 1)));
     Identity identity =
-        new Identity(7, id, random.nextLong(), 1, List.of(random.nextLong() | 1), unformed);
+        new Identity(7, id, random.nextLong(), 1, List.of(random.nextLong() | 1), bootstrap.id());
     return new Member(
         id, new Admission(identity, Build.current(), addresses, List.of(), KnownPeer.MAX));
   }
@@ -121,5 +141,44 @@ class FormationTest {
     nowNanos += FounderElection.VOTE_TIMEOUT_NANOS + 1;
     meetAtRandom(members);
     assertFormed(members);
+  }
+
+  private boolean connects(Member one, Member other) {
+    return accepts(one, other) && accepts(other, one);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void rejoiningMembersFormOnceAndNeverAgainWhileOneSurvives(boolean isRestored) {
+    for (int run = 0; run < RUNS; run++) {
+      int size = 3 + run % 3;
+      Bootstrap bootstrap =
+          isRestored
+              ? Bootstrap.unformed(7, voters(size), List.of(1L))
+              : Bootstrap.of(7, voters(size));
+      List<Member> first = rejoining(bootstrap);
+      meetAtRandom(first);
+      Member survivor = first.removeLast();
+      assertThat(first).allMatch(each -> connects(each, survivor));
+
+      List<Member> wiped = rejoining(bootstrap);
+      wiped.removeIf(each -> each.id() == survivor.id());
+      meetAtRandom(wiped);
+      List<Member> running = new ArrayList<>(wiped);
+      running.add(survivor);
+      meetAtRandom(running);
+      for (Member member : wiped) {
+        assertThat(running).noneMatch(each -> connects(each, member));
+        assertThat(member.admission().known()).as("what a restart would find").isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void rejoiningMemberNeedNotMeetMemberThatItsPeerHasMet() {
+    List<Member> members = rejoining(Bootstrap.of(7, voters(3)));
+    assertThat(accepts(members.get(0), members.get(2))).isFalse();
+    assertThat(connects(members.get(0), members.get(1))).isTrue();
+    assertThat(members.get(1).admission().known()).hasSize(2);
   }
 }

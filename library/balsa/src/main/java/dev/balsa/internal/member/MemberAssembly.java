@@ -86,6 +86,9 @@ public record MemberAssembly(
               new ConnectionLog(member, keeper, replacementHandler, cluster.network().listener()));
       rollback.add(transport);
       opened.configurations(cluster).forEach(transport::members);
+      if (cluster.part().rejoins() && (opened.isBlank() || directory.identity().formedId() == 0)) {
+        transport.requireAll(directory.bootstrap().voters());
+      }
       Transport through = transport;
       for (MemberConfig.Observing observing : cluster.observers()) {
         through = observing.between(through);

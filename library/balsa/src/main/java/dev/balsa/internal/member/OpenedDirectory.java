@@ -50,7 +50,7 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
               + member
               + " is rejoining cluster "
               + cluster.name()
-              + " with an empty directory; its previous data was moved to ";
+              + " with an empty directory; until the cluster accepts it, its previous data is in ";
       try {
         LOG.log(Level.WARNING, text + DataDirectory.setAside(path));
       } catch (IOException e) {
