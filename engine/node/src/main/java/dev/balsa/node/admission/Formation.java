@@ -60,14 +60,14 @@ final class Formation {
   }
 
   /**
-   * Returns whether a peer knows that this member has lost its data. The handshake must continue,
-   * so that the peer can say so, but the peer must not be recorded.
+   * Returns whether a peer knows that this member has lost its data, or that of its replacement.
+   * The handshake must continue, so that the peer can say so, but the peer must not be recorded.
    */
   boolean isDisputedBy(Hello theirs) {
     return requiresAll
         && theirs.known().stream()
-            .anyMatch(peer ->
-                peer.memberId() == own.memberId() && peer.directoryId() != own.directoryId());
+            .filter(peer -> MemberId.number(peer.memberId()) == own.memberId())
+            .anyMatch(peer -> peer.directoryId() != own.directoryId());
   }
 
   long bootstrapId() {

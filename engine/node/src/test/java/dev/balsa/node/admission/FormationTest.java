@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
+import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.Build;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -50,14 +51,14 @@ class FormationTest {
     return all;
   }
 
-  private Member member(long id, int size, Bootstrap bootstrap) {
+  private Member member(long id, int size, Bootstrap bootstrap, KnownPeer... known) {
     Map<Long, InetSocketAddress> addresses = new TreeMap<>();
     voters(size)
         .forEach(each -> addresses.put(each, InetSocketAddress.createUnresolved("m" + each, 1)));
     Identity identity =
         new Identity(7, id, random.nextLong(), 1, List.of(random.nextLong() | 1), bootstrap.id());
     return new Member(
-        id, new Admission(identity, Build.current(), addresses, List.of(), KnownPeer.MAX));
+        id, new Admission(identity, Build.current(), addresses, List.of(known), KnownPeer.MAX));
   }
 
   /** Returns a random majority, of any size, of a new restore. */
@@ -172,6 +173,22 @@ class FormationTest {
         assertThat(member.admission().known()).as("what a restart would find").isEmpty();
       }
     }
+  }
+
+  @Test
+  void wipedReplacementsDoNotFormAgain() {
+    Bootstrap bootstrap = Bootstrap.of(7, voters(3));
+    KnownPeer[] replacements =
+        LongStream.of(1, 2)
+            .map(number -> MemberId.successor(number, random::nextLong))
+            .mapToObj(id -> new Identity(7, id, random.nextLong(), 1, List.of(1L), bootstrap.id()))
+            .map(Identity::knownPeer)
+            .toArray(KnownPeer[]::new);
+    Member survivor = member(3, 3, bootstrap, replacements);
+    List<Member> wiped = rejoining(bootstrap);
+    wiped.removeIf(each -> each.id() == survivor.id());
+    wiped.forEach(each -> accepts(each, survivor));
+    assertThat(connects(wiped.get(0), wiped.get(1))).isFalse();
   }
 
   @Test
