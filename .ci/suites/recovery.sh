@@ -30,6 +30,7 @@ restore() {
 
 healthy() { within 120 prints '"health":"true"' curl -sS -m 10 "http://127.0.0.$1:2379/health"; }
 has() { healthy "$1" && prints "^$3\$" at "$1" get "$2" --print-value-only; }
+is_empty() (unset ETCDCTL_USER && has "$1" key '')
 
 # has_snapshot N: the member has the keys, the lease and the users of snapshot.db, and not the later write.
 has_snapshot() {
@@ -70,6 +71,11 @@ one_member() {
   halt 1
   launch 1 --data-dir output-dir
   check 'a second start keeps later writes' has 1 key new
+  halt 1
+
+  rm -r output-dir/member
+  launch 1 --data-dir output-dir --initial-advertise-peer-urls "$(peer 1)" --initial-cluster "m1=$(peer 1)"
+  check 'deleting the directory member deletes the data' is_empty 1
   halt 1
 
   etcdutl snapshot restore snapshot.db --data-dir other-dir 2>>etcdutl.log

@@ -59,7 +59,7 @@ spec:
             - {{ required "restore.existingClaim requires restore.file" .Values.restore.file | printf "/backups/%s" | quote }}
             - --skip-existing
             - --name=$(POD_NAME)
-            - --data-dir=/data/member
+            - --data-dir=/data
             - --initial-cluster={{ include "balsa.initialCluster" . }}
           env:
             - name: POD_NAME
@@ -87,7 +87,7 @@ spec:
           workingDir: /data
           args:
             - --name=$(POD_NAME)
-            - --data-dir=/data/member
+            - --data-dir=/data
             - --initial-cluster={{ include "balsa.initialCluster" . }}
             - --initial-advertise-peer-urls={{ $url }}:2380
             - --advertise-client-urls={{ $url }}:2379

@@ -5,6 +5,7 @@ import dev.balsa.cli.output.Faq;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.PortOwner;
+import dev.balsa.log.disk.FileChecks;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -272,9 +273,9 @@ final class DoctorCommand implements Callable<Integer> {
 
   private Path existing() throws IOException {
     Path path = directory.toAbsolutePath().normalize();
-    while (!Files.isDirectory(path)) {
+    while (!FileChecks.isDirectory(path)) {
       Path parent = path.getParent();
-      if (parent == null || Files.exists(path)) {
+      if (parent == null || FileChecks.exists(path)) {
         throw new IOException(path + " is not a directory");
       }
       path = parent;

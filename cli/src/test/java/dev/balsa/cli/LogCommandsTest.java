@@ -41,7 +41,7 @@ class LogCommandsTest {
 
   /** Creates a log that was truncated twice, the second time at a lower index. */
   private Path cutLog() throws IOException {
-    Path directory = temp.resolve("data");
+    Path directory = temp.resolve("member");
     try (DataDirectory data = DataDirectory.open(directory, 1, 1, Bootstrap.JOINING);
         SegmentedLog log = data.openLog(LogSettings.DEFAULT)) {
       log.append(
@@ -139,7 +139,7 @@ class LogCommandsTest {
     assertThat(Run.of("log", "verify", directory.toString()).out()).contains("CORRUPT at byte ");
     assertThat(Run.of("log", "verify", "--json", directory.toString()).out())
         .startsWith("{\"sound\":false,");
-    Run start = Run.of("etcd", "--listen-peer-urls=http://127.0.0.1:0", "--data-dir=" + directory);
+    Run start = Run.of("etcd", "--listen-peer-urls=http://127.0.0.1:0", "--data-dir=" + temp);
     assertThat(start.code()).as(start.err()).isEqualTo(5);
   }
 

@@ -174,7 +174,7 @@ class MemberCommandsTest {
     assertThat(removed.code()).as(removed.err()).isZero();
     assertThat(failure(third).code()).isEqualTo(ExitCode.REMOVED);
     group.running.remove(3L);
-    Files.move(group.directory(3), directory.resolve("former"));
+    Files.move(group.directory(3).resolve("member"), directory.resolve("former"));
 
     Run added =
         group.add(
@@ -194,7 +194,7 @@ class MemberCommandsTest {
     assertThat(group.running.get(3L).awaitReady()).isTrue();
     group.running.remove(3L).close();
     for (String slot : List.of("identity.a", "identity.b")) {
-      Files.delete(group.directory(3).resolve(slot));
+      Files.delete(group.directory(3).resolve("member").resolve(slot));
     }
     Throwable rejected = catchThrowable(() -> group.start(3, SIZE - 1));
     assertThat(Failure.of(rejected).code()).isEqualTo(ExitCode.CORRUPT);

@@ -5,6 +5,7 @@ import dev.balsa.core.json.JsonWriter;
 import dev.balsa.internal.backup.Backups;
 import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.backup.LogBackup;
+import dev.balsa.log.directory.DirectoryLayout;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -58,14 +59,15 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    Path files = DirectoryLayout.find(directory);
     LogBackup backup;
     try {
-      backup = Backups.create(directory, destination);
+      backup = Backups.create(files, destination);
     } catch (CorruptLogException e) {
       throw new Failure(
           ExitCode.CORRUPT,
           "Backup failed: %s is corrupt at byte %s: %s. Back up another member."
-              .formatted(directory.resolve(e.file()), e.offset(), e.why()));
+              .formatted(files.resolve(e.file()), e.offset(), e.why()));
     }
     PrintWriter out = spec.commandLine().getOut();
     if (json) {

@@ -10,6 +10,7 @@ import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.backup.NewMember;
+import dev.balsa.log.disk.FileChecks;
 import dev.balsa.server.migration.EtcdImport;
 import dev.balsa.server.migration.EtcdMirror;
 import dev.balsa.server.migration.SourceCluster;
@@ -117,7 +118,7 @@ public final class ImportCommand implements Callable<Integer> {
           "--keep-revisions requires the file of a stopped etcd; a running cluster can "
               + "still advance its revision");
     }
-    if (file != null && Files.isDirectory(file)) {
+    if (file != null && FileChecks.isDirectory(file)) {
       throw new IllegalArgumentException(
           "expected a file from 'etcdctl snapshot save', but " + file + " is a directory");
     }

@@ -14,6 +14,7 @@ import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.backup.ImportDirectory;
 import dev.balsa.log.backup.NewMember;
+import dev.balsa.log.directory.DirectoryLayout;
 import dev.balsa.log.directory.StagedDirectory;
 import dev.balsa.log.directory.Volume;
 import dev.balsa.server.migration.EtcdImport;
@@ -43,7 +44,9 @@ final class NewMemberArguments {
       names = "--data-dir",
       required = true,
       paramLabel = "DIR",
-      description = "New data directory; must be empty or not exist.")
+      description =
+          "New data directory. For a server, its subdirectory 'member'"
+              + " must be empty or not exist; otherwise, the directory itself.")
   private Path directory;
 
   @Option(
@@ -81,12 +84,13 @@ final class NewMemberArguments {
   NewMember member() throws IOException {
     NewMember member = NewCluster.member(cluster(), number());
     member.requireEmpty();
+    DirectoryLayout.requireNotMisplaced(memberDirectory(), directory);
     return member;
   }
 
   /** Returns whether the directory is missing, empty or left over from an interrupted command. */
   boolean isEmpty() throws IOException {
-    return StagedDirectory.isEmpty(directory);
+    return StagedDirectory.isEmpty(memberDirectory());
   }
 
   /** Creates the member's directory; see {@link NewCluster#createMember}. */
@@ -102,7 +106,7 @@ final class NewMemberArguments {
   /** Creates the member's directory from etcd's data. The result's tables cannot be read. */
   EtcdImport.Result importStore(Importer importer, RestoreRequest request) throws IOException {
     TableSettings tables = StoreMemory.ofServer(Runtime.getRuntime().maxMemory()).tableSettings();
-    try (ImportDirectory target = new ImportDirectory(directory)) {
+    try (ImportDirectory target = new ImportDirectory(memberDirectory())) {
       EtcdImport.Result result =
           importer.read(target.scratch(), new StoreBuilder(tables, target.files()));
       boolean keepsHistory = request.revisionBump().equals(OptionalLong.of(0));
@@ -116,10 +120,11 @@ final class NewMemberArguments {
   }
 
   /** Returns the limits that the member has with the default settings and enough heap. */
-  private StoreLimits defaultLimits() {
+  private StoreLimits defaultLimits() throws IOException {
     StoreLimits limits = StoreLimits.DEFAULT;
     long quotaBytes =
-        Math.min(limits.storeBytesMax(), MemberSettings.quotaBytesMax(Volume.of(directory)));
+        Math.min(
+            limits.storeBytesMax(), MemberSettings.quotaBytesMax(Volume.of(memberDirectory())));
     return id != null
         ? limits.withStoreBytes(quotaBytes)
         : FlagSettings.defaultStoreLimits(quotaBytes);
@@ -135,7 +140,11 @@ final class NewMemberArguments {
               + "--members");
     }
     members.forEach((each, address) -> all.add(Member.of(each, address)));
-    return MemberConfig.of(all).name(clusterName).directory(directory);
+    return MemberConfig.of(all).name(clusterName).directory(memberDirectory());
+  }
+
+  private Path memberDirectory() {
+    return id == null ? directory.resolve(DirectoryLayout.MEMBER) : directory;
   }
 
   private long number() {
@@ -157,7 +166,7 @@ final class NewMemberArguments {
         .formatted(
             member.member(),
             member.voters().size(),
-            member.directory(),
+            directory,
             id == null ? "" : " Its cluster is named '" + clusterName + "' (--cluster).",
             member.voters().size() == 1
                 ? "Start it with this directory."

@@ -8,11 +8,11 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.backup.LogBackup;
 import dev.balsa.log.backup.NewMember;
+import dev.balsa.log.disk.FileChecks;
 import dev.balsa.node.Build;
 import dev.balsa.server.migration.EtcdImport;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -102,7 +102,7 @@ public final class RestoreCommand implements Callable<Integer> {
     NewMember member = target.member();
     JsonWriter result = new JsonWriter().number("member", member.member());
     String restored;
-    if (Files.isDirectory(source)) {
+    if (FileChecks.isDirectory(source)) {
       LogBackup backup = LogBackup.open(source, Build.current().highestLevel());
       long last = Objects.requireNonNullElse(toIndex, backup.lastIndex());
       try {

@@ -2,12 +2,12 @@ package dev.balsa.cli.backup;
 
 import dev.balsa.cli.client.Endpoints;
 import dev.balsa.core.json.JsonWriter;
+import dev.balsa.log.disk.FileChecks;
 import dev.balsa.server.migration.SnapshotDownload;
 import dev.balsa.server.migration.SourceCluster;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -64,7 +64,7 @@ public final class SnapshotSaveCommand implements Callable<Integer> {
         .anyMatch(option -> !option.inherited())) {
       throw new IllegalArgumentException("the options must follow 'save'");
     }
-    if (Files.isDirectory(path) != (keep != null)) {
+    if (FileChecks.isDirectory(path) != (keep != null)) {
       throw new IllegalArgumentException(
           keep == null
               ? path + " is a directory; name a file, or add --keep"

@@ -5,6 +5,7 @@ import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.server.InitialCluster;
 import dev.balsa.core.Check;
 import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.log.disk.FileChecks;
 import dev.balsa.net.tls.CertificateNames;
 import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.server.cluster.MemberUrl;
@@ -160,8 +161,8 @@ public final class CertCommand implements Callable<Integer> {
     return Stream.concat(hosts, Stream.of("localhost", "127.0.0.1")).distinct().toList();
   }
 
-  private void requireAbsent(String name) {
-    if (Files.exists(directory.resolve(name))) {
+  private void requireAbsent(String name) throws IOException {
+    if (FileChecks.exists(directory.resolve(name))) {
       throw new Failure(
           ExitCode.FAILED,
           directory.resolve(name)

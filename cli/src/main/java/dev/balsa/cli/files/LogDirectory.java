@@ -5,13 +5,14 @@ import dev.balsa.cli.output.Faq;
 import dev.balsa.lab.LabNodeArguments;
 import dev.balsa.lab.mirror.DirectorySettings;
 import dev.balsa.lab.mirror.Layout;
+import dev.balsa.log.directory.DirectoryLayout;
 import dev.balsa.log.directory.FileFormats;
+import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.node.Build;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -43,10 +44,10 @@ final class LogDirectory {
     private int node;
   }
 
-  Path directory() {
+  Path directory() throws IOException {
     Path named = selection.directory;
     if (named != null) {
-      return named;
+      return DirectoryLayout.find(named);
     }
     if (selection.node < 1 || selection.node > Layout.SIZE_MAX) {
       throw new IllegalArgumentException(
@@ -63,7 +64,7 @@ final class LogDirectory {
   /** Returns a scanner for the log, or fails if the directory contains no log. */
   LogScanner scanner() throws IOException {
     Path directory = directory();
-    if (!Files.isDirectory(directory)) {
+    if (!FileChecks.isDirectory(directory)) {
       throw new Failure(
           ExitCode.USAGE,
           Faq.NO_LOG,
@@ -84,7 +85,7 @@ final class LogDirectory {
     return scanner;
   }
 
-  Failure corrupt(LogItem.Corruption corruption) {
+  Failure corrupt(LogItem.Corruption corruption) throws IOException {
     return new Failure(
         ExitCode.CORRUPT,
         "The log in "

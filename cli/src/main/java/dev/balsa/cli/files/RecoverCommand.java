@@ -8,6 +8,7 @@ import dev.balsa.core.json.JsonWriter;
 import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.internal.backup.QuorumRecovery;
 import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.log.directory.DirectoryLayout;
 import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
@@ -112,8 +113,9 @@ public final class RecoverCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
+    Path files = DirectoryLayout.find(directory);
     if (!isSpecified("--id")) {
-      identifyFromDirectory();
+      identifyFrom(files);
     }
     if (name.equals(newName)) {
       throw new IllegalArgumentException(
@@ -121,7 +123,7 @@ public final class RecoverCommand implements Callable<Integer> {
               + "name that has never been used");
     }
     NewCluster.Survivor survivor =
-        QuorumRecovery.survivor(name, Objects.requireNonNullElse(newName, name), directory, id);
+        QuorumRecovery.survivor(name, Objects.requireNonNullElse(newName, name), files, id);
     DirectorySummary data = survivor.data();
     if (data.members().isNone()) {
       throw new Failure(
@@ -137,11 +139,11 @@ public final class RecoverCommand implements Callable<Integer> {
     if (!yes && !confirm(chosen)) {
       throw new Failure(ExitCode.FAILED, "Nothing was changed: the name did not match.");
     }
-    MemberConfig cluster = MemberConfig.of(List.of(self)).name(chosen).directory(directory);
+    MemberConfig cluster = MemberConfig.of(List.of(self)).name(chosen).directory(files);
     NewCluster.createMember(survivor, cluster, id, force);
     if (!json) {
       out.println(
-          ("Member %d is now the only member of cluster %s. Start 'balsa etcd' with this directory,"
+          ("Member %d is now the only member of cluster %s. Start a server with its usual flags,"
                   + " or an embedded member with clusterName(\"%s\") and members(\"%d=%s\"). Then add"
                   + " new members with empty directories. Do not recover another survivor.")
               .formatted(id, chosen, chosen, id, self.address()));
@@ -154,11 +156,11 @@ public final class RecoverCommand implements Callable<Integer> {
   }
 
   /** Only an inspection may trust the path. A recovery must not change another member's data. */
-  private void identifyFromDirectory() {
+  private void identifyFrom(Path files) {
     if (isSpecified("--as") || isSpecified("--cluster")) {
       throw new IllegalArgumentException("--as and --cluster require --id");
     }
-    Identity stored = QuorumRecovery.identity(directory);
+    Identity stored = QuorumRecovery.identity(files);
     id = MemberId.number(stored.memberId());
     name = MemberConfig.nameOf(stored.clusterId());
   }

@@ -2,9 +2,11 @@ package dev.balsa.cli.output;
 
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.exception.BalsaStartException;
+import dev.balsa.internal.member.MemberAssembly;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.backup.CorruptBackupException;
+import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.node.RequestException;
 import dev.balsa.server.process.ExitCode;
@@ -141,6 +143,7 @@ public final class Failure extends RuntimeException {
       case CorruptBackupException corrupt -> make(ExitCode.CORRUPT, corrupt, sentence(corrupt));
       case UnsupportedFormatException format ->
           make(ExitCode.UNSUPPORTED_FORMAT, format, sentence(format));
+      case DataDirectoryException unusable -> start(MemberAssembly.startFailure(unusable));
       case BindException busy -> make(ExitCode.ADDRESS_BUSY, busy, sentence(busy));
       case CertificateFilesException unusable ->
           new Failure(ExitCode.USAGE, Faq.CERTIFICATES, sentence(unusable), unusable);

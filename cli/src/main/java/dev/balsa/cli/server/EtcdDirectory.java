@@ -1,30 +1,25 @@
 package dev.balsa.cli.server;
 
 import dev.balsa.cli.output.Failure;
-import dev.balsa.exception.BalsaStartException;
 import dev.balsa.internal.backup.NewCluster;
-import dev.balsa.internal.member.MemberAssembly;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.ExceededLimits;
 import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.backup.ImportDirectory;
-import dev.balsa.log.directory.DataDirectory;
-import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.DirectoryConversion;
+import dev.balsa.log.directory.DirectoryLayout;
+import dev.balsa.log.disk.FileChecks;
 import dev.balsa.server.migration.EtcdImport;
 import dev.balsa.server.migration.RestoredDirectory;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/** Handles the subdirectory in which etcd and etcdutl keep a member's data; see decision 0081. */
+/** Imports the files that etcdutl writes to a data directory; see decision 0081. */
 final class EtcdDirectory {
-  private static final String NAME = "member";
-
   private EtcdDirectory() {}
 
   /**
@@ -33,36 +28,33 @@ final class EtcdDirectory {
    * @throws Failure if it contains any other data of etcd, which the member would ignore
    */
   static void importIfRestored(Flags flags) throws IOException {
-    Path directory = flags.dataDirectory();
-    Path snap = directory.resolve(NAME).resolve("snap");
-    Path wal = directory.resolve(NAME).resolve("wal");
+    Path directory = flags.memberDirectory();
+    Path snap = directory.resolve(DirectoryConversion.SNAP);
+    Path wal = directory.resolve(DirectoryConversion.WAL);
     Path otherWal = flags.path(Flag.WAL_DIR);
     if (otherWal != null) {
       ServerLog.warn(
           Flag.WAL_DIR + " is read only to import a restore; the log is in " + directory);
     }
     DirectoryConversion conversion = new DirectoryConversion(directory);
-    try {
-      if (!Files.exists(snap) && !Files.exists(wal)) {
-        conversion.resume();
-        return;
-      }
-      Path database = snap.resolve("db");
-      RestoredDirectory restored =
-          RestoredDirectory.read(database, Objects.requireNonNullElse(otherWal, wal));
-      if (restored == null) {
-        throw new Failure(
-            ExitCode.WRONG_IDENTITY,
-            ("The directory %s contains etcd data and was not modified. Balsa imports only a"
-                    + " complete 'etcdutl snapshot restore' that etcd has not started on, given"
-                    + " the same --wal-dir. Run 'etcdctl snapshot save' against etcd,"
-                    + " and restore that file to a new directory; see docs/server/migration.md.")
-                .formatted(directory));
-      }
-      conversion.convert(NAME, target -> create(target, restored, database, flags));
-    } catch (DataDirectoryException e) {
-      throw new BalsaStartException(MemberAssembly.kind(e), String.valueOf(e.getMessage()), e);
+    DirectoryLayout.requireNotMisplaced(directory, flags.dataDirectory());
+    conversion.resume();
+    if (!FileChecks.exists(snap) && !FileChecks.exists(wal)) {
+      return;
     }
+    Path database = snap.resolve("db");
+    RestoredDirectory restored =
+        RestoredDirectory.read(database, Objects.requireNonNullElse(otherWal, wal));
+    if (restored == null) {
+      throw new Failure(
+          ExitCode.WRONG_IDENTITY,
+          ("The directory %s contains etcd data and was not modified. Balsa imports only a"
+                  + " complete 'etcdutl snapshot restore' that etcd has not started on, given"
+                  + " the same --wal-dir. Run 'etcdctl snapshot save' against etcd,"
+                  + " and restore that file to a new directory; see docs/server/migration.md.")
+              .formatted(directory));
+    }
+    conversion.convert(target -> create(target, restored, database, flags));
   }
 
   private static void create(Path target, RestoredDirectory restored, Path database, Flags flags)
@@ -91,18 +83,6 @@ final class EtcdDirectory {
       ServerLog.warn(
           "the snapshot was restored without --bump-revision, so the revision will be raised"
               + " past all earlier ones and the history compacted");
-    }
-  }
-
-  /**
-   * Creates the subdirectory, empty. Scripts that restore a snapshot unless it exists would
-   * otherwise undo all writes at every start.
-   */
-  static void markAsUsed(Flags flags) {
-    try {
-      DataDirectory.createDirectory(flags.dataDirectory().resolve(NAME).toAbsolutePath());
-    } catch (IOException e) {
-      ServerLog.warn("cannot create the directory '" + NAME + "', which scripts look for: " + e);
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.balsa.cli.server;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Settings;
+import dev.balsa.internal.member.MemberAssembly;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.kv.AutoCompaction;
@@ -44,7 +45,7 @@ public final class FlagSettings {
     MemberSettings base = MemberSettings.DEFAULT.withCommandBytes(entryBytes(flags));
     StoreLimits store = base.store().withCommandBytes(requestBytes(flags));
     long heapBytes = Runtime.getRuntime().maxMemory();
-    long quotaBytes = quotaBytes(flags, Volume.of(flags.dataDirectory()));
+    long quotaBytes = quotaBytes(flags, MemberAssembly.volume(flags.memberDirectory()));
     return base.with(base.consensus().withTimes(election, heartbeat).withPriority(priority))
         .with(
             base.node()

@@ -1,5 +1,6 @@
 package dev.balsa.cli.server;
 
+import dev.balsa.log.directory.DirectoryLayout;
 import dev.balsa.server.cluster.MemberUrl;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -299,6 +300,11 @@ public final class Flags {
 
   Path dataDirectory() {
     return Path.of(has(Flag.DATA_DIR) ? text(Flag.DATA_DIR) : text(Flag.NAME) + ".etcd");
+  }
+
+  /** Returns the subdirectory of the data directory that holds all of the member's state. */
+  Path memberDirectory() {
+    return dataDirectory().resolve(DirectoryLayout.MEMBER);
   }
 
   IllegalArgumentException invalid(Flag flag, String expected) {

@@ -42,7 +42,7 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
         ServerLog.warn(
             Flag.FORCE_NEW_CLUSTER
                 + " found no data in "
-                + flags.dataDirectory()
+                + flags.memberDirectory()
                 + "; starting with an empty store");
       }
       return first(flags, security);
@@ -57,7 +57,7 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
             .map(each -> Member.of(each.member(), each.address()))
             .toList();
     if (flags.isOn(Flag.FORCE_NEW_CLUSTER)) {
-      DirectorySummary data = QuorumRecovery.inspect(name, flags.dataDirectory(), number);
+      DirectorySummary data = QuorumRecovery.inspect(name, flags.memberDirectory(), number);
       String address = data.address(stored.identity().memberId());
       if (!address.isEmpty()) {
         alone = List.of(Member.of(number, address));
@@ -88,7 +88,7 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
 
   private static @Nullable StoredMember stored(Flags flags) {
     try {
-      return StoredMember.at(flags.dataDirectory(), Build.current().highestLevel());
+      return StoredMember.at(flags.memberDirectory(), Build.current().highestLevel());
     } catch (DataDirectoryException e) {
       BalsaStartException.Kind kind = MemberAssembly.kind(e);
       if (kind == BalsaStartException.Kind.CORRUPT && flags.isOn(Flag.REJOIN)) {
@@ -190,7 +190,7 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
     MemberConfig cluster =
         MemberConfig.of(members)
             .name(clusterName)
-            .directory(flags.dataDirectory())
+            .directory(flags.memberDirectory())
             .listen(flags.urls(Flag.LISTEN_PEER_URLS).getFirst().address())
             .security(security);
     return joins ? cluster.joining() : cluster;

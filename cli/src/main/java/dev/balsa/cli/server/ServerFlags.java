@@ -60,7 +60,7 @@ public final class ServerFlags {
 
   private static AuditLog auditLog(Flags flags) {
     try {
-      return AuditLog.open(flags.text(Flag.AUDIT_LOG), flags.dataDirectory());
+      return AuditLog.open(flags.text(Flag.AUDIT_LOG), flags.memberDirectory());
     } catch (IOException e) {
       throw new IllegalArgumentException(
           Flag.AUDIT_LOG + " cannot be opened (" + e + "); check its directory and permissions", e);

@@ -31,7 +31,6 @@ final class ServerProcess implements Server.Lifecycle {
   public void started(Server server) throws InterruptedException {
     observer = server.member().store().observer();
     describe(server.member());
-    EtcdDirectory.markAsUsed(flags);
     Thread warmUp = Thread.ofPlatform().daemon().name("balsa-warm-up").start(server::warmUp);
     if (server.awaitReady()) {
       warmUp.join();

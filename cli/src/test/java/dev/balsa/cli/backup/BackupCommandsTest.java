@@ -162,7 +162,9 @@ class BackupCommandsTest {
     try (Fixture member = Fixture.start(directory.resolve("data"), "--store-memory-bytes=0")) {
       member.run("set", "a", "in a table");
       assertThat(member.run("snapshot").code()).isZero();
-      Await.until("the snapshot", () -> LogScanner.of(member.directory).files().sizeBytes() > 0);
+      Await.until(
+          "the snapshot",
+          () -> LogScanner.of(member.directory.resolve("member")).files().sizeBytes() > 0);
       member.run("set", "b", "later");
       assertThat(done("backup", path("backup"), "--data-dir", path("data")))
           .contains("bytes of state files");
@@ -258,7 +260,8 @@ class BackupCommandsTest {
         "import",
         path("absent"),
         target);
-    rejected(ExitCode.USAGE, "new or empty directory", "import", text, "--data-dir", path(""));
+    Files.createDirectories(directory.resolve("used/member/snap"));
+    rejected(ExitCode.USAGE, "new or empty directory", "import", text, "--data-dir", path("used"));
     rejected(ExitCode.USAGE, "--follow requires --from", "import", text, "--follow", target);
     rejected(ExitCode.USAGE, "stopped etcd", "import", "--from=h:1", "--keep-revisions", target);
     rejected(ExitCode.USAGE, "--id and --members", "restore", text, "--id", "1", target);

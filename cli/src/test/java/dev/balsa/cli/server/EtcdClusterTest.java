@@ -21,6 +21,7 @@ import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.server.ServerConfig;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -171,9 +172,9 @@ class EtcdClusterTest {
     a.put("k", "v");
 
     c.close();
-    c.directory = directory.resolve("empty");
+    Files.move(c.directory.resolve("member"), directory.resolve("former"));
     assertThatThrownBy(() -> c.start(all)).hasMessageContaining("etcdctl member remove 3");
-    assertThat(c.directory).doesNotExist();
+    assertThat(c.directory).isEmptyDirectory();
     ServerConfig separate =
         ServerFlags.config(Flags.of(c.arguments(all, "--initial-cluster-token=new"), Map.of()));
     assertThat(separate.cluster().clusterId()).isNotEqualTo(a.status().getHeader().getClusterId());

@@ -16,6 +16,7 @@ import dev.balsa.log.listing.LogScanner;
 import dev.balsa.server.ServerConfig;
 import dev.balsa.server.migration.EtcdImport;
 import dev.balsa.server.process.ExitCode;
+import dev.balsa.testing.files.CrashPoints;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,11 +63,12 @@ class EtcdDirectoryTest {
     assertThat(config.cluster().members())
         .extracting(Member::port)
         .containsExactly(2380, 2382, 2384);
-    assertThat(root.resolve("bumped/member")).doesNotExist();
+    assertThat(root.resolve("bumped/member/snap")).doesNotExist();
+    assertThat(root.resolve("bumped").toFile().list()).containsExactly("member");
 
-    StoredMember imported = StoredMember.at(root.resolve("bumped"), ClusterLevel.LATEST);
+    StoredMember imported = StoredMember.at(root.resolve("bumped/member"), ClusterLevel.LATEST);
     config("bumped", "--wal-dir=" + wal);
-    assertThat(StoredMember.at(root.resolve("bumped"), ClusterLevel.LATEST))
+    assertThat(StoredMember.at(root.resolve("bumped/member"), ClusterLevel.LATEST))
         .isNotNull()
         .isEqualTo(imported);
   }
@@ -77,8 +79,9 @@ class EtcdDirectoryTest {
     String directory = root.resolve("plain").toString();
     assertThat(Run.of("log", "verify", directory).out()).contains("state files with", "Sound");
 
-    ListedFile table = LogScanner.of(root.resolve("plain")).files().files().getFirst();
-    Files.write(root.resolve("plain").resolve(table.fileName()), new byte[(int) table.sizeBytes()]);
+    ListedFile table = LogScanner.of(root.resolve("plain/member")).files().files().getFirst();
+    Files.write(
+        root.resolve("plain/member").resolve(table.fileName()), new byte[(int) table.sizeBytes()]);
     Run verify = Run.of("log", "verify", "--json", directory);
     assertThat(verify.code()).isEqualTo(ExitCode.CORRUPT.number());
     assertThat(verify.out()).contains("\"sound\":false", table.fileName());
@@ -105,7 +108,40 @@ class EtcdDirectoryTest {
         root.resolve("used").resolve(database),
         StandardCopyOption.REPLACE_EXISTING);
     assertThatThrownBy(() -> config("used", "--name=a")).hasMessageContaining("snapshot save");
-    assertThat(root.resolve("used").toFile().list()).containsExactly("member");
+    assertThat(root.resolve("used/member").toFile().list()).containsOnly("snap", "wal");
+  }
+
+  @Test
+  void rejectsRestoreThatWasCopiedIntoEarlierData() throws Exception {
+    config("plain", "--name=a");
+    for (String name : List.of("member/snap", "member/wal")) {
+      Files.move(root.resolve("bumped").resolve(name), root.resolve("plain").resolve(name));
+    }
+    var before = CrashPoints.files(root);
+    assertThatThrownBy(() -> config("plain", "--name=a")).hasMessageContaining("earlier data");
+    assertThat(CrashPoints.files(root)).isEqualTo(before);
+  }
+
+  /** A link to itself cannot be examined even by root, to whom access is never denied. */
+  @ParameterizedTest
+  @ValueSource(strings = {"data", "data/member", "data/member/snap", "data/member/import.old"})
+  void doesNotStartEmptyIfAPathCannotBeExamined(String name) throws IOException {
+    Path link = root.resolve(name);
+    Files.createDirectories(link.getParent());
+    Files.createSymbolicLink(link, link);
+    assertThatThrownBy(() -> config("data", "--name=a")).hasMessageContaining(link.toString());
+  }
+
+  @Test
+  void noMemberStartsEmptyBesideDataInTheOtherLayout() throws Exception {
+    ServerConfig config = config("plain", "--name=a");
+    String found = "but " + root.resolve("plain/member") + " does";
+    assertThatThrownBy(() -> config("plain/member", "--rejoin")).hasMessageContaining(found);
+    assertThatThrownBy(() -> config.cluster().directory(root.resolve("plain")).start(1).close())
+        .hasMessageContaining(found);
+    Run restore = Run.of("restore", "snapshot.db", "--data-dir=" + root.resolve("plain/member"));
+    assertThat(restore.err()).contains(found);
+    assertThat(restore.code()).isEqualTo(ExitCode.USAGE.number());
   }
 
   @Test

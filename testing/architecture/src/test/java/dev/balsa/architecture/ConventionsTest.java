@@ -60,6 +60,25 @@ final class ConventionsTest {
   }
 
   @Test
+  void anUnreadableFileIsNotTakenForAMissingOne() {
+    // These look for programs, recordings and histories. AuditFile opens its file in either case.
+    String withoutData = "(Doctor|Page|CheckFaults|CheckHistory)Command|AuditFile";
+    classes()
+        .that(in("engine", "library", "etcd", "cli"))
+        .and()
+        .haveNameNotMatching(".*\\.(" + withoutData + ")(\\$.*)?")
+        .should(
+            avoid(
+                "they hide I/O errors, such as denied access; use FileChecks",
+                "java.nio.file.Files#(exists|notExists|is(Directory|RegularFile|SymbolicLink))",
+                "java.nio.file.Files#is(Readable|Writable|Executable)",
+                "java.io.File#(exists|is(Directory|File)|can.*|list.*|length|lastModified)",
+                "java.io.File#(delete|mkdirs?|renameTo)",
+                "java.io.FileNotFoundException"))
+        .check(MAIN);
+  }
+
+  @Test
   void membersEncodeCommandsAtAnExplicitLevel() {
     noClasses()
         .that(in("engine", "library", "etcd", "testing/testkit"))

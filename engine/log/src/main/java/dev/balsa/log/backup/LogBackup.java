@@ -14,6 +14,7 @@ import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.FileFormats;
 import dev.balsa.log.directory.StagedDirectory;
+import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.files.FileList;
 import dev.balsa.log.files.ListedFile;
@@ -148,7 +149,7 @@ public record LogBackup(
    */
   public static LogBackup open(Path directory, int highestLevel) throws IOException {
     if (!FileDisk.at(directory).list().contains(MANIFEST)
-        || Files.exists(directory.resolve(DataDirectory.UNFINISHED))) {
+        || FileChecks.exists(directory.resolve(DataDirectory.UNFINISHED))) {
       throw new CorruptBackupException(directory, "not a backup, or the backup is incomplete");
     }
     try (InputStream in = Files.newInputStream(directory.resolve(MANIFEST))) {
@@ -278,7 +279,7 @@ public record LogBackup(
     for (ListedFile file :
         list.files().stream().sorted(Comparator.comparingLong(ListedFile::sizeBytes)).toList()) {
       try {
-        if (!Files.exists(to.resolve(file.fileName()))) {
+        if (!FileChecks.exists(to.resolve(file.fileName()))) {
           link(from, to, file.fileName());
         }
       } catch (NoSuchFileException deleted) {

@@ -8,6 +8,7 @@ import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.RecordedLevel;
 import dev.balsa.log.UnsupportedFormatException;
+import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.segments.SegmentHeader;
 import dev.balsa.log.segments.SegmentedLog;
@@ -96,6 +97,7 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
       throws DataDirectoryException {
     try {
       createDirectory(directory.toAbsolutePath());
+      DirectoryLayout.requireNotMisplaced(directory, directory.resolve(DirectoryLayout.MEMBER));
       FileFormats.check(directory, highestLevel);
       DirectoryLock lock = DirectoryLock.acquire(directory);
       boolean opened = false;
@@ -332,13 +334,13 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
    *
    * @throws DataDirectoryException if it does
    */
-  public static void requireFinished(Path directory) throws DataDirectoryException {
+  public static void requireFinished(Path directory) throws IOException {
     DirectoryLock.requireFinished(directory, "");
   }
 
   /**
-   * Durably creates a directory with access for the current user only, unless it exists. The path
-   * must be absolute.
+   * Durably creates a directory and its parents, unless they exist, with access for the current
+   * user only. The path must be absolute.
    */
   public static void createDirectory(Path directory) throws IOException {
     if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
@@ -355,7 +357,7 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
     if (parent == null) {
       return;
     }
-    if (Files.isDirectory(directory)) {
+    if (FileChecks.isDirectory(directory)) {
       try {
         // The process that created the directory may have ended without syncing it.
         FileDisk.at(parent).sync();
@@ -363,7 +365,7 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
         // The parent of a mount point can be unreadable or read-only.
       }
     } else {
-      create(parent);
+      create(parent, attributes);
       Files.createDirectories(directory, attributes);
       FileDisk.at(parent).sync();
     }
@@ -371,7 +373,7 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
 
   /** Durably deletes a subdirectory and its contents, if it exists. */
   static void deleteTree(Path root) throws IOException {
-    if (Files.exists(root)) {
+    if (FileChecks.exists(root)) {
       try (Stream<Path> files = Files.walk(root)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
           Files.delete(file);

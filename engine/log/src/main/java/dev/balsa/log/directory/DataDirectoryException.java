@@ -27,6 +27,9 @@ public final class DataDirectoryException extends IOException {
     /** The directory contains no member data. */
     record Empty() implements Problem {}
 
+    /** The data is in another directory; see {@link DirectoryLayout}. */
+    record Misplaced(Path found) implements Problem {}
+
     /** A restore or import into the directory has not completed. */
     record Unfinished() implements Problem {}
 
@@ -59,7 +62,8 @@ public final class DataDirectoryException extends IOException {
     this.problem = problem;
   }
 
-  DataDirectoryException(Path directory, IOException cause) {
+  /** Creates an exception for a directory in which an operation has failed. */
+  public DataDirectoryException(Path directory, IOException cause) {
     this(
         directory,
         cause instanceof UnsupportedFormatException
@@ -99,6 +103,11 @@ public final class DataDirectoryException extends IOException {
           "contains an incomplete restore or import. Run the interrupted command again.";
       case Problem.Empty() ->
           "contains no member data. Check the path and that the volume is mounted.";
+      case Problem.Misplaced misplaced ->
+          "contains no member data, but "
+              + misplaced.found()
+              + " does. A server keeps its files in the subdirectory 'member' of --data-dir, and "
+              + "an embedded member in its directory itself. Check the path.";
       case Problem.Corrupt corrupt ->
           "has a corrupt identity: "
               + corrupt.file()

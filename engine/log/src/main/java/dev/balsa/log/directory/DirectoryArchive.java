@@ -1,5 +1,6 @@
 package dev.balsa.log.directory;
 
+import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.files.FileList;
 import dev.balsa.log.files.IncomingFiles;
@@ -45,8 +46,7 @@ final class DirectoryArchive {
     }
   }
 
-  /** Like {@link #setAside}, for a caller that holds the lock. */
-  static Path moveAll(Path directory) throws IOException {
+  private static Path moveAll(Path directory) throws IOException {
     FileDisk disk = FileDisk.at(directory.toRealPath());
     for (String name : disk.list()) {
       if (SegmentHeader.idOfSpare(name) > 0 || RESERVE.matcher(name).matches()) {
@@ -99,9 +99,9 @@ final class DirectoryArchive {
         || RESERVE.matcher(name).matches();
   }
 
-  private static Path freeDirectory(Path directory) {
+  private static Path freeDirectory(Path directory) throws IOException {
     int number = 1;
-    while (Files.exists(directory.resolve(DIRECTORY + number))) {
+    while (FileChecks.exists(directory.resolve(DIRECTORY + number))) {
       number++;
     }
     return directory.resolve(DIRECTORY + number);

@@ -1,25 +1,29 @@
 package dev.balsa.log.directory;
 
-import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
 import java.io.IOException;
-import java.lang.System.Logger.Level;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Replaces a subdirectory of a data directory, written by another program, by a member's files. */
+/** Replaces the subdirectories that etcd keeps in a member's directory by Balsa's files. */
 public final class DirectoryConversion {
   /*
-   * Renaming the source to OLD commits the conversion. Before that, the source is intact and a
-   * crash repeats the conversion. After that, NEW is durable and only has to be moved into place.
-   * Deleting OLD comes last, because no member starts while it exists.
+   * Renaming SNAP to OLD commits the conversion. Before that, etcd's files are intact and a crash
+   * repeats the conversion. After that, NEW is durable and only has to be moved into place.
+   * Deleting OLD comes last, because no member starts while it exists. Nothing is kept outside the
+   * directory, so deleting or replacing it also discards an interrupted conversion.
    */
+
+  /** The subdirectory with etcd's database. */
+  public static final String SNAP = "snap";
+
+  /** The subdirectory with etcd's log. */
+  public static final String WAL = "wal";
+
   private static final String NEW = "import.new";
   static final String OLD = "import.old";
 
-  private static final System.Logger LOG = AsyncLogger.of(DirectoryConversion.class);
-
-  /** Reads the source. */
+  /** Reads etcd's files. */
   public interface Converter {
     /** Durably creates a data directory at a path that does not exist. */
     void create(Path target) throws IOException;
@@ -33,35 +37,35 @@ public final class DirectoryConversion {
   }
 
   /**
-   * Converts a subdirectory and deletes it. The files of a member that used the directory before
-   * are moved to {@code lost-1}, {@code lost-2}, and so on. If this call is interrupted, either the
-   * source is intact or {@link #resume} completes the conversion.
+   * Converts etcd's files and deletes them. If this call is interrupted, either they are intact or
+   * {@link #resume} completes the conversion.
    *
+   * @throws IllegalArgumentException if the directory also contains Balsa's data
    * @throws DataDirectoryException if the directory is in use
    */
-  public void convert(String source, Converter converter) throws IOException {
+  public void convert(Converter converter) throws IOException {
     DirectoryLock lock = DirectoryLock.acquire(directory, OLD);
     try (lock) {
-      complete();
+      if (DirectoryLayout.hasData(directory) || FileChecks.exists(directory.resolve(OLD))) {
+        throw new IllegalArgumentException(
+            "directory "
+                + directory
+                + " contains both a restore and earlier data; move it aside, and restore again");
+      }
       DataDirectory.deleteTree(directory.resolve(NEW));
       converter.create(directory.resolve(NEW));
-      if (FileDisk.at(directory).list().stream().anyMatch(DirectoryArchive::isData)) {
-        LOG.log(Level.WARNING, "moved the previous data to " + DirectoryArchive.moveAll(directory));
-      }
-      Files.deleteIfExists(directory.resolve(DirectoryArchive.MARK));
-      FileDisk.at(directory).sync();
-      FileDisk.at(directory).rename(source, OLD);
+      FileDisk.at(directory).rename(SNAP, OLD);
       complete();
     }
   }
 
   /**
-   * Completes a conversion that was interrupted after it had removed its source, if there is one.
+   * Completes a conversion that was interrupted after it was committed, if there is one.
    *
    * @throws DataDirectoryException if there is one and the directory is in use
    */
   public void resume() throws IOException {
-    if (Files.exists(directory.resolve(OLD))) {
+    if (isCommitted()) {
       DirectoryLock lock = DirectoryLock.acquire(directory, OLD);
       try (lock) {
         complete();
@@ -69,12 +73,18 @@ public final class DirectoryConversion {
     }
   }
 
+  /** If both exist, another restore was copied here, and its WAL must not be deleted. */
+  private boolean isCommitted() throws IOException {
+    return FileChecks.exists(directory.resolve(OLD)) && !FileChecks.exists(directory.resolve(SNAP));
+  }
+
   private void complete() throws IOException {
-    if (!Files.exists(directory.resolve(OLD))) {
+    if (!isCommitted()) {
       return;
     }
     FileDisk.at(directory).sync();
-    if (Files.exists(directory.resolve(NEW))) {
+    DataDirectory.deleteTree(directory.resolve(WAL));
+    if (FileChecks.exists(directory.resolve(NEW))) {
       StagedDirectory.moveFiles(directory.resolve(NEW), directory);
     }
     DataDirectory.deleteTree(directory.resolve(OLD));

@@ -1,5 +1,6 @@
 package dev.balsa.log.directory;
 
+import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -77,12 +78,13 @@ final class DirectoryLock implements AutoCloseable {
    */
   boolean isInPlace() {
     try {
-      return Objects.equals(fileKey, fileKey(directory.resolve(NAME)));
+      return FileChecks.isDirectory(directory)
+          && Objects.equals(fileKey, fileKey(directory.resolve(NAME)));
     } catch (NoSuchFileException gone) {
       return false;
     } catch (IOException unclear) {
       // The log detects disk failures separately.
-      return !Files.isRegularFile(directory);
+      return true;
     }
   }
 
@@ -102,7 +104,7 @@ final class DirectoryLock implements AutoCloseable {
       throw new DataDirectoryException(directory, currentProcess());
     }
     Path file = real.resolve(NAME);
-    if (!Files.exists(file)) {
+    if (!FileChecks.exists(file)) {
       return;
     }
     try (FileChannel channel =
@@ -123,9 +125,9 @@ final class DirectoryLock implements AutoCloseable {
     }
   }
 
-  static void requireFinished(Path directory, String own) throws DataDirectoryException {
+  static void requireFinished(Path directory, String own) throws IOException {
     for (String name : List.of(DataDirectory.UNFINISHED, DirectoryConversion.OLD)) {
-      if (!name.equals(own) && Files.exists(directory.resolve(name))) {
+      if (!name.equals(own) && FileChecks.exists(directory.resolve(name))) {
         throw new DataDirectoryException(
             directory, new DataDirectoryException.Problem.Unfinished());
       }
@@ -134,7 +136,7 @@ final class DirectoryLock implements AutoCloseable {
 
   private static DirectoryLock lock(Path directory, Path real, String own) throws IOException {
     Path file = real.resolve(NAME);
-    if (!Files.exists(file)) {
+    if (!FileChecks.exists(file)) {
       FileDisk.at(real).createEmpty(NAME);
     }
     FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);

@@ -9,6 +9,7 @@ import dev.balsa.core.LogId;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
+import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
@@ -60,7 +61,7 @@ public record DirectorySummary(
    */
   public static DirectorySummary at(Path directory, long clusterId, long memberId, int highestLevel)
       throws IOException {
-    if (!Files.isDirectory(directory)) {
+    if (!FileChecks.isDirectory(directory)) {
       throw new DataDirectoryException(directory, new Problem.Empty());
     }
     FileFormats.check(directory, highestLevel);

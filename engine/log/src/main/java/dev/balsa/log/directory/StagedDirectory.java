@@ -1,11 +1,13 @@
 package dev.balsa.log.directory;
 
+import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A directory whose files are published only when all of them are complete and durable, so that an
@@ -27,7 +29,7 @@ public final class StagedDirectory implements AutoCloseable {
 
   private final Path target;
   private final Path staged;
-  private final boolean existed;
+  private final Path preexisting;
   private final DirectoryLock lock;
 
   /**
@@ -40,7 +42,7 @@ public final class StagedDirectory implements AutoCloseable {
     requireEmpty(target);
     this.target = target;
     this.staged = target.resolve(DataDirectory.UNFINISHED);
-    this.existed = Files.exists(target);
+    this.preexisting = FileChecks.nearestExisting(target);
     DataDirectory.createDirectory(target.toAbsolutePath());
     this.lock = DirectoryLock.acquire(target, DataDirectory.UNFINISHED);
     try {
@@ -68,7 +70,7 @@ public final class StagedDirectory implements AutoCloseable {
 
   /** Returns whether {@link #requireEmpty} accepts a target. */
   public static boolean isEmpty(Path target) throws IOException {
-    return !Files.exists(target) || (Files.isDirectory(target) && isDisposable(target));
+    return !FileChecks.exists(target) || (FileChecks.isDirectory(target) && isDisposable(target));
   }
 
   private static boolean isDisposable(Path target) throws IOException {
@@ -108,7 +110,7 @@ public final class StagedDirectory implements AutoCloseable {
   }
 
   private void discard() throws IOException {
-    if (Files.exists(staged)) {
+    if (FileChecks.exists(staged)) {
       FileDisk disk = FileDisk.at(target);
       for (String name : disk.list()) {
         if (isPublished(name)) {
@@ -127,8 +129,10 @@ public final class StagedDirectory implements AutoCloseable {
       discard();
       Files.delete(target.resolve(DirectoryLock.NAME));
     }
-    if (!existed && FileDisk.at(target).list().isEmpty()) {
-      Files.delete(target);
+    Path created = target.toAbsolutePath();
+    while (!created.equals(preexisting) && FileDisk.at(created).list().isEmpty()) {
+      Files.delete(created);
+      created = Objects.requireNonNull(created.getParent());
     }
   }
 }

@@ -1,9 +1,9 @@
 package dev.balsa.log.directory;
 
 import dev.balsa.core.Configuration;
+import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +27,10 @@ public record StoredMember(
    */
   public static @Nullable StoredMember at(Path directory, int highestLevel)
       throws DataDirectoryException {
-    if (!Files.isDirectory(directory)) {
-      return null;
-    }
     try {
+      if (!FileChecks.isDirectory(directory)) {
+        return null;
+      }
       FileFormats.check(directory, highestLevel);
       IdentitySlot slot =
           IdentityFile.peek(FileDisk.at(directory.toRealPath()), directory, highestLevel);

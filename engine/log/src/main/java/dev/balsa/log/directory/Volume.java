@@ -1,8 +1,8 @@
 package dev.balsa.log.directory;
 
-import java.io.File;
+import dev.balsa.log.disk.FileChecks;
+import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Arrays;
 
 /**
  * The file system of a data directory, which need not exist yet.
@@ -12,16 +12,19 @@ import java.util.Arrays;
  * @param hasMember whether the directory already contains a member
  */
 public record Volume(long totalBytes, boolean hasMember) {
-  /** Examines a directory without changing it. */
-  public static Volume of(Path directory) {
-    File existing = directory.toAbsolutePath().toFile();
-    String[] names = existing.list();
-    while (!existing.exists() && existing.getParentFile() != null) {
-      existing = existing.getParentFile();
+  /**
+   * Examines a directory without changing it.
+   *
+   * @throws DataDirectoryException if the directory cannot be read
+   */
+  public static Volume of(Path directory) throws DataDirectoryException {
+    try {
+      // Files.getFileStore fails in a chroot, where the mount table lacks the file system.
+      long totalBytes = FileChecks.nearestExisting(directory).toFile().getTotalSpace();
+      return new Volume(
+          totalBytes > 0 ? totalBytes : Long.MAX_VALUE, DirectoryLayout.hasData(directory));
+    } catch (IOException e) {
+      throw new DataDirectoryException(directory, e);
     }
-    long totalBytes = existing.getTotalSpace();
-    return new Volume(
-        totalBytes > 0 ? totalBytes : Long.MAX_VALUE,
-        names != null && Arrays.stream(names).anyMatch(IdentityFile::isSlot));
   }
 }

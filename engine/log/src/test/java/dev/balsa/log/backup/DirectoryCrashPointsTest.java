@@ -18,6 +18,7 @@ import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
 import dev.balsa.log.directory.DirectoryConversion;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.files.FileDrafts;
 import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.segments.SegmentHeader;
@@ -315,33 +316,39 @@ class DirectoryCrashPointsTest {
   }
 
   @Test
-  void conversionOfDirectoryWithEarlierData() throws IOException {
+  void conversion() throws IOException {
+    List<String> restored = List.of("snap/db", "snap/1.snap", "wal/0.wal");
     CrashPoints.check(
         root -> {
-          fill(root.resolve("data"));
-          Path snap = Files.createDirectories(root.resolve("data/member/snap"));
-          Files.writeString(snap.resolve("db"), "restored");
-        },
-        root -> {
-          DirectoryConversion conversion = new DirectoryConversion(root.resolve("data"));
-          if (Files.exists(root.resolve("data/member"))) {
-            conversion.convert("member", DirectoryCrashPointsTest::importInto);
-          } else {
-            conversion.resume();
+          for (String name : restored) {
+            Path file = root.resolve("member").resolve(name);
+            Files.createDirectories(file.getParent());
+            Files.writeString(file, name);
           }
         },
         root -> {
-          Path directory = root.resolve("data");
-          List<String> remaining = notSetAside(directory);
-          if (Files.exists(directory.resolve("member"))) {
-            assertThat(Files.readString(directory.resolve("member/snap/db"))).isEqualTo("restored");
+          DirectoryConversion conversion = new DirectoryConversion(root.resolve("member"));
+          conversion.resume();
+          if (Files.exists(root.resolve("member/snap"))) {
+            conversion.convert(DirectoryCrashPointsTest::importInto);
+          }
+        },
+        root -> {
+          // Scripts restore if this directory is missing, and reset a member by deleting it.
+          assertThat(FileDisk.at(root).list()).containsExactly("member");
+          Path directory = root.resolve("member");
+          if (Files.exists(directory.resolve("snap"))) {
+            for (String name : restored) {
+              assertThat(Files.readString(directory.resolve(name))).isEqualTo(name);
+            }
             return Result.ABSENT;
           }
-          assertThat(remaining).isEmpty();
           Result result = startOn(directory, STATE);
           if (result == Result.IN_USE) {
-            assertThat(CrashPoints.files(directory).keySet())
-                .noneMatch(name -> name.matches("import.*|successor"));
+            assertThat(FileDisk.at(directory).list())
+                .noneMatch(name -> name.matches("import.*|wal"));
+          } else {
+            assertThat(FileDisk.at(directory).list()).contains("import.old");
           }
           return result;
         });

@@ -96,7 +96,7 @@ class DirectoryArchiveTest {
           .isThrownBy(() -> DataDirectory.setAside(directory))
           .satisfies(e -> assertThat(e.problem()).isInstanceOf(Problem.Locked.class));
       assertThatExceptionOfType(DataDirectoryException.class)
-          .isThrownBy(() -> new DirectoryConversion(directory).convert("member", target -> {}))
+          .isThrownBy(() -> new DirectoryConversion(directory).convert(target -> {}))
           .satisfies(e -> assertThat(e.problem()).isInstanceOf(Problem.Locked.class));
       assertThat(data.identity().memberId()).isEqualTo(3);
     }

@@ -6,10 +6,10 @@ import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.SnapshotRequest;
 import dev.balsa.etcd.rpc.SnapshotResponse;
 import dev.balsa.log.Disk;
+import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.UUID;
@@ -30,7 +30,7 @@ public final class SnapshotDownload {
    */
   public static long save(SourceCluster source, Path file) throws IOException {
     Path directory = file.toAbsolutePath().getParent();
-    if (directory == null || !Files.isDirectory(directory)) {
+    if (directory == null || !FileChecks.isDirectory(directory)) {
       throw new IllegalArgumentException("the directory of " + file + " does not exist");
     }
     Disk disk = FileDisk.at(directory);
@@ -73,7 +73,7 @@ public final class SnapshotDownload {
   }
 
   private static void deleteIfExists(Disk disk, Path file) throws IOException {
-    if (Files.exists(file)) {
+    if (FileChecks.exists(file)) {
       disk.delete(file.getFileName().toString());
     }
   }

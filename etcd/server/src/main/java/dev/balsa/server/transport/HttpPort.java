@@ -2,6 +2,7 @@ package dev.balsa.server.transport;
 
 import dev.balsa.kv.table.TableReads;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.disk.FileChecks;
 import dev.balsa.net.tcp.AcceptErrors;
 import dev.balsa.net.tcp.EventLoops;
 import dev.balsa.server.limits.Connections;
@@ -189,7 +190,7 @@ public final class HttpPort implements AutoCloseable {
   /** Deletes the socket of a process that has died, but no socket in use and no file with data. */
   private static void deleteIfStale(UnixDomainSocketAddress address) throws IOException {
     Path file = address.getPath();
-    if (Files.exists(file) && !Files.isDirectory(file) && Files.size(file) == 0) {
+    if (FileChecks.exists(file) && !FileChecks.isDirectory(file) && Files.size(file) == 0) {
       try {
         SocketChannel.open(address).close();
       } catch (SocketException notListening) {

@@ -34,7 +34,7 @@ public final class QuorumRecovery {
       }
       return stored.identity();
     } catch (DataDirectoryException e) {
-      throw startFailure(e);
+      throw MemberAssembly.startFailure(e);
     }
   }
 
@@ -50,14 +50,13 @@ public final class QuorumRecovery {
       return DirectorySummary.at(
           directory, MemberConfig.id(cluster), member, Build.current().highestLevel());
     } catch (DataDirectoryException e) {
-      throw startFailure(e);
+      throw MemberAssembly.startFailure(e);
     } catch (UnsupportedFormatException e) {
       throw new BalsaStartException(Kind.UNSUPPORTED_FORMAT, String.valueOf(e.getMessage()), e);
     } catch (CorruptLogException e) {
       throw new BalsaStartException(Kind.CORRUPT, e.getMessage() + " (in " + directory + ")", e);
     } catch (IOException e) {
-      throw new BalsaStartException(
-          Kind.DIRECTORY_UNUSABLE, "cannot read " + directory + ": " + e.getMessage(), e);
+      throw MemberAssembly.startFailure(new DataDirectoryException(directory, e));
     }
   }
 
@@ -75,10 +74,6 @@ public final class QuorumRecovery {
       }
       throw e;
     }
-  }
-
-  private static BalsaStartException startFailure(DataDirectoryException e) {
-    return new BalsaStartException(MemberAssembly.kind(e), String.valueOf(e.getMessage()), e);
   }
 
   /** A recovery clears the stored member list, and only a successful start sets it. */

@@ -224,7 +224,7 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
             "statefulSet() derives the members and the ID; do not also call members() or id()");
       }
       return statefulSet.start(
-          config(Volume.of(directory)), statefulSet.pod(StatefulSet.hostName()));
+          config(MemberAssembly.volume(directory)), statefulSet.pod(StatefulSet.hostName()));
     }
     if (!hasMembers) {
       throw new IllegalStateException("no members are set; call members() or statefulSet()");
@@ -237,7 +237,7 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
               + "; call id() with one of "
               + ids);
     }
-    return config(Volume.of(directory)).start(self);
+    return config(MemberAssembly.volume(directory)).start(self);
   }
 
   /** Returns the configuration with a quota that fits the volume. */

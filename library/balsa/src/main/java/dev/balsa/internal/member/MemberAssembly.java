@@ -17,6 +17,7 @@ import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.log.directory.Volume;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.net.HostPort;
 import dev.balsa.net.InsecureListenException;
@@ -220,8 +221,26 @@ public record MemberAssembly(
           cluster.bootstrap(),
           cluster.part().build().highestLevel());
     } catch (DataDirectoryException e) {
-      throw new BalsaStartException(kind(e), String.valueOf(e.getMessage()), e);
+      throw startFailure(e);
     }
+  }
+
+  /**
+   * Examines the volume of a data directory.
+   *
+   * @throws BalsaStartException if the directory cannot be read
+   */
+  public static Volume volume(Path directory) {
+    try {
+      return Volume.of(directory);
+    } catch (DataDirectoryException e) {
+      throw startFailure(e);
+    }
+  }
+
+  /** Returns the exception that reports an unusable directory to an application. */
+  public static BalsaStartException startFailure(DataDirectoryException e) {
+    return new BalsaStartException(kind(e), String.valueOf(e.getMessage()), e);
   }
 
   public static Kind kind(DataDirectoryException e) {
@@ -235,6 +254,7 @@ public record MemberAssembly(
       case Problem.OtherVersion other -> Kind.UNSUPPORTED_FORMAT;
       case Problem.LogMissing missing -> Kind.CORRUPT;
       case Problem.Unfinished unfinished -> Kind.DIRECTORY_UNUSABLE;
+      case Problem.Misplaced misplaced -> Kind.DIRECTORY_UNUSABLE;
       case Problem.Empty empty -> Kind.DIRECTORY_UNUSABLE;
       case Problem.NotWritable unusable -> Kind.DIRECTORY_UNUSABLE;
     };
@@ -253,8 +273,7 @@ public record MemberAssembly(
       }
       throw new BalsaStartException(Kind.CORRUPT, e.getMessage() + " (in " + path + ")", e);
     } catch (IOException e) {
-      throw new BalsaStartException(
-          Kind.DIRECTORY_UNUSABLE, "cannot open the log in " + path + ": " + e.getMessage(), e);
+      throw startFailure(new DataDirectoryException(directory.path(), e));
     }
   }
 
