@@ -205,7 +205,11 @@ class MemberCommandsTest {
     Await.until("member 3 is admitted", () -> third.status().leader() != HardState.NONE);
     Await.until(
         "member 3 votes again",
-        () -> group.run("member list").out().matches("(?s).*3~[0-9a-f]{8} +voter +[0-9.:]+\n"));
+        () ->
+            group
+                .run("member list")
+                .out()
+                .matches("(?s).*3~[0-9a-f]{8} +voter +[0-9.:]+ +[0-9a-f]+\n"));
     Run back = group.run("member list");
     assertThat(back.out()).containsPattern("3~[0-9a-f]{8} +voter +" + group.peer(3));
     assertThat(back.out().lines()).hasSize(4);

@@ -77,8 +77,12 @@ final class NewMemberArguments {
       names = {"--cluster", "--initial-cluster-token"},
       paramLabel = "NAME",
       description =
-          "Name of the new cluster; may be the previous name (default: ${DEFAULT-VALUE}).")
-  private String clusterName = MemberConfig.NAME_DEFAULT;
+          "Name of the new cluster; may be the previous name (default: "
+              + InitialCluster.TOKEN_DEFAULT
+              + ", or "
+              + MemberConfig.NAME_DEFAULT
+              + " for an embedded member).")
+  private @Nullable String clusterName;
 
   /** Returns the new member, after checking that its directory is empty. */
   NewMember member() throws IOException {
@@ -140,7 +144,15 @@ final class NewMemberArguments {
               + "--members");
     }
     members.forEach((each, address) -> all.add(Member.of(each, address)));
-    return MemberConfig.of(all).name(clusterName).directory(memberDirectory());
+    return MemberConfig.of(all)
+        .name(clusterName())
+        .aliases(id == null ? initialCluster().etcdIds(clusterName()) : List.of())
+        .directory(memberDirectory());
+  }
+
+  private String clusterName() {
+    return Objects.requireNonNullElse(
+        clusterName, id == null ? InitialCluster.TOKEN_DEFAULT : MemberConfig.NAME_DEFAULT);
   }
 
   private Path memberDirectory() {
@@ -167,7 +179,7 @@ final class NewMemberArguments {
             member.member(),
             member.voters().size(),
             directory,
-            id == null ? "" : " Its cluster is named '" + clusterName + "' (--cluster).",
+            id == null ? "" : " Its cluster is named '" + clusterName() + "' (--cluster).",
             member.voters().size() == 1
                 ? "Start it with this directory."
                 : "Create the other members' directories from the same data, then start "

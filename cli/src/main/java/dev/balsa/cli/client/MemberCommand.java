@@ -100,10 +100,14 @@ public final class MemberCommand {
         out.println(AdminJson.write(membership));
         return ExitCode.DONE.number();
       }
-      Table table = new Table("MEMBER", "KIND", "ADDRESS");
+      Table table = new Table("MEMBER", "KIND", "ADDRESS", "ETCD-ID");
       for (Membership.Member member : membership.getMembersList()) {
         String address = member.getAddress();
-        table.add(member.getName(), member.getKind(), address.isEmpty() ? "-" : address);
+        table.add(
+            member.getName(),
+            member.getKind(),
+            address.isEmpty() ? "-" : address,
+            member.getEtcdId());
       }
       table.print(out);
       if (membership.getChanging()) {

@@ -74,6 +74,7 @@ final class EtcdDirectory {
               directory, built, data.wasBumped() ? new RestoreRequest(0) : new RestoreRequest()),
           MemberConfig.of(initial.members())
               .name(MemberConfig.nameOf(restored.clusterId()))
+              .aliases(restored.memberIds())
               .settings(settings)
               .directory(target),
           initial.number(restored.name()),

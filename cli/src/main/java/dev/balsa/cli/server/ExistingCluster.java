@@ -10,6 +10,7 @@ import dev.balsa.net.Security;
 import dev.balsa.server.cluster.ClusterDescription;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.rpc.EtcdIds;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -70,7 +71,7 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
                 + ". Check --initial-cluster. A cluster cannot mix etcd and Balsa members.");
       } else {
         throw id != 0
-            ? lostData(id)
+            ? lostData(cluster, id)
             : new Failure(
                 ExitCode.OTHER_MEMBERS,
                 "The cluster has no member at "
@@ -109,7 +110,7 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
     }
     long id = cluster.memberAt(own);
     if (cluster.started().contains(id)) {
-      throw lostData(id);
+      throw lostData(cluster, id);
     }
     if (id == 0 || id > others.size() + 1) {
       throw new Failure(
@@ -120,8 +121,8 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
     }
   }
 
-  private static Failure lostData(long id) {
-    String hex = Long.toHexString(id);
+  private static Failure lostData(ClusterDescription cluster, long id) {
+    String hex = new EtcdIds(cluster.clusterId(), cluster.aliases()).text(id);
     return new Failure(
         ExitCode.RETIRED,
         "Member "
@@ -143,7 +144,11 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
             .map(each -> Member.of(MemberId.number(each), now.address(each)))
             .toList();
     return new MemberIdentity(
-        MemberConfig.nameOf(cluster.clusterId()), MemberId.number(id), members, joins);
+        MemberConfig.nameOf(cluster.clusterId()),
+        MemberId.number(id),
+        members,
+        joins,
+        cluster.aliases());
   }
 
   private static @Nullable ClusterDescription newest(List<ClusterDescription> descriptions) {

@@ -21,7 +21,10 @@ enum Flag {
   INITIAL_ADVERTISE_PEER_URLS(
       CLUSTER, "URLS", "http://localhost:2380", "The URLs at which peers reach this member."),
   INITIAL_CLUSTER_TOKEN(
-      CLUSTER, "TEXT", "etcd-cluster", "Token that distinguishes clusters with the same URLs."),
+      CLUSTER,
+      "TEXT",
+      InitialCluster.TOKEN_DEFAULT,
+      "Token that distinguishes clusters with the same URLs."),
   INITIAL_CLUSTER_STATE(
       CLUSTER,
       "STATE",

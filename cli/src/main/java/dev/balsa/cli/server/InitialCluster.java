@@ -3,6 +3,7 @@ package dev.balsa.cli.server;
 import dev.balsa.Member;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.server.cluster.MemberUrl;
+import dev.balsa.server.rpc.EtcdIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -14,6 +15,9 @@ import java.util.TreeMap;
  * @param urls the peer URLs by member name; peers dial the first URL of each member
  */
 public record InitialCluster(SortedMap<String, List<MemberUrl>> urls) {
+  /** The default of {@code --initial-cluster-token}. */
+  public static final String TOKEN_DEFAULT = "etcd-cluster";
+
   /**
    * Parses {@code NAME=URL,...}. A member with several URLs appears once per URL.
    *
@@ -60,6 +64,13 @@ public record InitialCluster(SortedMap<String, List<MemberUrl>> urls) {
               + "; correct one of them");
     }
     return urls.headMap(name).size() + 1L;
+  }
+
+  /** Returns the IDs that etcd derives for the members, in the order of {@link #members}. */
+  public List<Long> etcdIds(String token) {
+    return urls.values().stream()
+        .map(own -> EtcdIds.derive(own.stream().map(MemberUrl::toString).toList(), token))
+        .toList();
   }
 
   /**

@@ -15,11 +15,9 @@ import dev.balsa.node.Build;
 import dev.balsa.server.cluster.MemberUrl;
 import java.io.IOException;
 import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.net.UnknownHostException;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,8 +30,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param members the initial addresses; addresses in the log take precedence
  * @param joins whether the member was added to an existing cluster
+ * @param aliases etcd's IDs of the initial members
  */
-record MemberIdentity(String clusterName, long number, List<Member> members, boolean joins) {
+record MemberIdentity(
+    String clusterName, long number, List<Member> members, boolean joins, List<Long> aliases) {
   static MemberIdentity of(Flags flags, Security security)
       throws IOException, InterruptedException {
     StoredMember stored = stored(flags);
@@ -62,7 +62,7 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
       if (!address.isEmpty()) {
         alone = List.of(Member.of(number, address));
       }
-      MemberIdentity survivor = new MemberIdentity(name, number, alone, false);
+      MemberIdentity survivor = new MemberIdentity(name, number, alone, false, stored.aliases());
       NewCluster.createMember(
           new NewCluster.Survivor(name, data),
           survivor.cluster(flags, security).settings(FlagSettings.member(flags)),
@@ -83,7 +83,8 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
             default -> InitialCluster.parse(flags.text(Flag.INITIAL_CLUSTER)).members();
           };
     }
-    return new MemberIdentity(name, number, members, stored.initialVoters().isEmpty());
+    return new MemberIdentity(
+        name, number, members, stored.initialVoters().isEmpty(), stored.aliases());
   }
 
   private static @Nullable StoredMember stored(Flags flags) {
@@ -145,19 +146,17 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
     if (flags.oneOf(Flag.INITIAL_CLUSTER_STATE, "new", "existing").equals("existing")) {
       return existing.join();
     }
-    long clusterId = initial.clusterId(flags.text(Flag.INITIAL_CLUSTER_TOKEN));
+    String token = flags.text(Flag.INITIAL_CLUSTER_TOKEN);
+    long clusterId = initial.clusterId(token);
     existing.requireNotBootstrapped(clusterId);
-    return new MemberIdentity(MemberConfig.nameOf(clusterId), number, initial.members(), false);
+    return new MemberIdentity(
+        MemberConfig.nameOf(clusterId), number, initial.members(), false, initial.etcdIds(token));
   }
 
   /** Returns whether two URLs may name one port. A new pod's name is often not yet resolvable. */
   private static boolean mayBeSame(MemberUrl one, MemberUrl other) {
     try {
-      return one.port() == other.port()
-          && (one.host().equals(other.host())
-              || !Collections.disjoint(
-                  List.of(InetAddress.getAllByName(one.host())),
-                  List.of(InetAddress.getAllByName(other.host()))));
+      return one.resolvesTo(other.address());
     } catch (UnknownHostException unresolved) {
       return true;
     }
@@ -190,6 +189,7 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
     MemberConfig cluster =
         MemberConfig.of(members)
             .name(clusterName)
+            .aliases(aliases)
             .directory(flags.memberDirectory())
             .listen(flags.urls(Flag.LISTEN_PEER_URLS).getFirst().address())
             .security(security);

@@ -11,6 +11,7 @@ import dev.balsa.server.ServerConfig.Serves;
 import dev.balsa.server.audit.AuditLog;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.rpc.EtcdIds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -47,7 +48,8 @@ public final class ServerFlags {
       cluster = cluster.rejoining();
     }
     if (flags.has(Flag.AUDIT_LOG)) {
-      cluster = cluster.observer(auditLog(flags));
+      cluster =
+          cluster.observer(auditLog(flags, new EtcdIds(cluster.clusterId(), identity.aliases())));
     }
     return new ServerConfig(
         cluster,
@@ -58,9 +60,9 @@ public final class ServerFlags {
         advertisement(flags));
   }
 
-  private static AuditLog auditLog(Flags flags) {
+  private static AuditLog auditLog(Flags flags, EtcdIds ids) {
     try {
-      return AuditLog.open(flags.text(Flag.AUDIT_LOG), flags.memberDirectory());
+      return AuditLog.open(flags.text(Flag.AUDIT_LOG), flags.memberDirectory(), ids);
     } catch (IOException e) {
       throw new IllegalArgumentException(
           Flag.AUDIT_LOG + " cannot be opened (" + e + "); check its directory and permissions", e);

@@ -7,6 +7,7 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.Build;
 import dev.balsa.server.Server;
 import dev.balsa.server.audit.AuditLog;
+import dev.balsa.server.rpc.EtcdIds;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,8 @@ final class ServerProcess implements Server.Lifecycle {
   @Override
   public void started(Server server) throws InterruptedException {
     observer = server.member().store().observer();
-    describe(server.member());
+    EtcdIds ids = new EtcdIds(server.member().identity().clusterId(), server.member().aliases());
+    describe(server.member(), ids);
     Thread warmUp = Thread.ofPlatform().daemon().name("balsa-warm-up").start(server::warmUp);
     if (server.awaitReady()) {
       warmUp.join();
@@ -41,13 +43,13 @@ final class ServerProcess implements Server.Lifecycle {
       ServerLog.info(
           "the cluster is at level %d, and its ID is %016x"
               .formatted(
-                  server.member().raftNode().level(), server.member().identity().formedId()));
+                  server.member().raftNode().level(), ids.clusterId(server.member().identity())));
       log.announce(READY);
       notifySystemd();
     }
   }
 
-  private void describe(EmbeddedMember member) {
+  private void describe(EmbeddedMember member, EtcdIds ids) {
     Build build = member.raftNode().settings().build();
     ServerLog.info(
         "running Balsa %s, whose highest cluster level is %d"
@@ -58,7 +60,7 @@ final class ServerProcess implements Server.Lifecycle {
             .formatted(
                 flags.text(Flag.NAME),
                 MemberId.text(id),
-                id,
+                ids.toEtcd(id),
                 flags.text(Flag.LISTEN_CLIENT_URLS),
                 flags.text(Flag.LISTEN_PEER_URLS),
                 flags.dataDirectory().toAbsolutePath().normalize(),

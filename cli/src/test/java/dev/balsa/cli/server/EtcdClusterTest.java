@@ -19,6 +19,7 @@ import dev.balsa.etcd.rpc.SnapshotRequest;
 import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.server.ServerConfig;
+import dev.balsa.server.rpc.EtcdIds;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Files;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,6 +85,41 @@ class EtcdClusterTest {
     c.close();
     c.start("--initial-cluster=stale=http://127.0.0.1:1", "--initial-cluster-token=other").ready();
     assertThat(c.get("k")).isEqualTo("v");
+  }
+
+  @Test
+  void initialMembersHaveEtcdsIdsAndKeepThem() throws Exception {
+    String all = initialCluster(a, b, c);
+    a.start(all);
+    b.start(all).ready();
+    a.ready();
+    List<Long> ids =
+        Stream.of(a, b, c).map(EtcdClusterTest::derivedId).sorted(Long::compareUnsigned).toList();
+    assertThat(a.members()).extracting(Member::getID).isEqualTo(ids);
+    assertThat(a.status().getLeader()).isIn(derivedId(a), derivedId(b));
+    assertThatThrownBy(() -> remove(a, 3)).hasMessageEndingWith("member not found");
+    assertThat(a.http("GET /metrics"))
+        .contains("server_id=\"%x\"".formatted(derivedId(a)), "To=\"%x\"".formatted(derivedId(b)));
+    assertThat(Run.client("member", "list", "--endpoints=127.0.0.1:" + a.clientPort).out())
+        .containsPattern("3 +voter .* " + Long.toHexString(derivedId(c)));
+
+    update(a, derivedId(c), List.of("http://127.0.0.1:1"));
+    b.close();
+    b.start("--initial-cluster-token=other").ready();
+    assertThat(b.members()).extracting(Member::getID).isEqualTo(ids);
+  }
+
+  @Test
+  void restoredMemberHasTheIdOfItsNewUrl() throws Exception {
+    a.start().ready();
+    a.close();
+    String backup = directory.resolve("backup").toString();
+    assertThat(Run.of("backup", "--data-dir=" + a.directory, backup).code()).isZero();
+    Run restore =
+        Run.of("restore", backup, "--data-dir=" + b.directory, "--name=m1", initialCluster(b));
+    assertThat(restore.code()).as(restore.err()).isZero();
+    b.start("--initial-cluster-token=ignored").ready();
+    assertThat(b.id()).isEqualTo(derivedId(b));
   }
 
   @Test
@@ -147,13 +184,11 @@ class EtcdClusterTest {
     long id = a.add(b.peerUrl(), false).getID();
     for (List<String> urls :
         List.of(List.of(c.peerUrl()), List.of(c.peerUrl(), "https://[::1]:1"))) {
-      a.grpc()
-          .call(
-              Rpc.write(
-                  "etcdserverpb.Cluster/MemberUpdate", MemberUpdateResponse.getDefaultInstance()),
-              MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(urls).build(),
-              TIMEOUT);
-      assertThat(a.members().getLast().getPeerURLsList()).containsExactlyElementsOf(urls);
+      update(a, id, urls);
+      assertThat(a.members())
+          .filteredOn(each -> each.getID() == id)
+          .flatMap(Member::getPeerURLsList)
+          .containsExactlyElementsOf(urls);
     }
     remove(a, id);
     assertThat(a.members()).hasSize(1);
@@ -168,18 +203,21 @@ class EtcdClusterTest {
     a.ready();
     assertThatThrownBy(() -> remove(a, b.id())).hasMessageEndingWith("unhealthy cluster");
     c.start(all, EXISTING).ready();
-    assertThat(c.id()).isEqualTo(3);
+    assertThat(c.id()).isEqualTo(derivedId(c));
     a.put("k", "v");
 
     c.close();
     Files.move(c.directory.resolve("member"), directory.resolve("former"));
-    assertThatThrownBy(() -> c.start(all)).hasMessageContaining("etcdctl member remove 3");
+    assertThatThrownBy(() -> c.start(all))
+        .hasMessageContaining("etcdctl member remove " + Long.toHexString(derivedId(c)));
     assertThat(c.directory).isEmptyDirectory();
     ServerConfig separate =
         ServerFlags.config(Flags.of(c.arguments(all, "--initial-cluster-token=new"), Map.of()));
     assertThat(separate.cluster().clusterId()).isNotEqualTo(a.status().getHeader().getClusterId());
     ServerConfig rejoining = ServerFlags.config(Flags.of(c.arguments(all, "--rejoin"), Map.of()));
     assertThat(rejoining.member()).isEqualTo(3);
+    assertThat(rejoining.cluster().part().aliases()).containsExactly(a.id(), b.id(), derivedId(c));
+    long clusterId = a.status().getHeader().getClusterId();
     assertThat(rejoining.cluster().clusterId())
         .isEqualTo(InitialCluster.parse(all.split("=", 2)[1]).clusterId("etcd-cluster"));
     assertThat(rejoining.cluster().part().joins()).isTrue();
@@ -190,6 +228,8 @@ class EtcdClusterTest {
     assertThatThrownBy(() -> a.start(force)).hasMessageContaining("still has a majority");
     b.close();
     a.start(force).ready();
+    assertThat(a.id()).isEqualTo(derivedId(a));
+    assertThat(a.status().getHeader().getClusterId()).isNotEqualTo(clusterId);
     assertThat(a.members().getFirst().getPeerURLsList()).containsExactly(a.peerUrl());
     assertThat(a.status().getHeader().getRevision()).isGreaterThan(1_000_000_000);
     a.close();
@@ -283,6 +323,20 @@ class EtcdClusterTest {
       assertThat(Objects.requireNonNull(watch.next(TIMEOUT)).getHeader().getRevision())
           .isEqualTo(2);
     }
+  }
+
+  private static long derivedId(EtcdFixture member) {
+    return EtcdIds.derive(List.of(member.peerUrl()), "etcd-cluster");
+  }
+
+  private static void update(EtcdFixture asked, long id, List<String> urls) {
+    asked
+        .grpc()
+        .call(
+            Rpc.write(
+                "etcdserverpb.Cluster/MemberUpdate", MemberUpdateResponse.getDefaultInstance()),
+            MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(urls).build(),
+            TIMEOUT);
   }
 
   private static void remove(EtcdFixture asked, long id) {

@@ -63,6 +63,9 @@ class EtcdDirectoryTest {
     assertThat(config.cluster().members())
         .extracting(Member::port)
         .containsExactly(2380, 2382, 2384);
+    assertThat(config.cluster().part().aliases()).hasSize(3);
+    assertThat(config("plain", "--initial-cluster-token=other").cluster().part().aliases())
+        .containsExactly(0x8e9e05c52164694dL);
     assertThat(root.resolve("bumped/member/snap")).doesNotExist();
     assertThat(root.resolve("bumped").toFile().list()).containsExactly("member");
 

@@ -116,7 +116,7 @@ final class EtcdFixture implements AutoCloseable {
   }
 
   long id() {
-    return running().server().member().identity().memberId();
+    return status().getHeader().getMemberId();
   }
 
   List<Member> members() {

@@ -93,7 +93,7 @@ class MonitoringTest {
     assertThat(metrics.lines())
         .contains(
             "etcd_server_has_leader 1",
-            "etcd_network_active_peers{Local=\"1\",Remote=\"%x\"} 1".formatted(b.id()),
+            "etcd_network_active_peers{Local=\"%x\",Remote=\"%x\"} 1".formatted(a.id(), b.id()),
             "etcd_server_leader_changes_seen_total 1",
             "etcd_debugging_mvcc_keys_total 1",
             "etcd_server_quota_backend_bytes 1000000",

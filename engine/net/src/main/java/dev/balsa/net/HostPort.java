@@ -1,5 +1,9 @@
 package dev.balsa.net;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Locale;
+
 /** Parses addresses of the form {@code host:port} or {@code [IPv6 address]:port}. */
 public final class HostPort {
   private HostPort() {}
@@ -22,6 +26,24 @@ public final class HostPort {
       return Integer.parseInt(address.substring(colon(address) + 1));
     } catch (NumberFormatException e) {
       throw bad(address);
+    }
+  }
+
+  /**
+   * Returns a text for comparing addresses, which depends neither on case nor on the notation of an
+   * IPv6 address. Host names are not resolved.
+   */
+  public static String normalize(String address) {
+    String lowercase = address.toLowerCase(Locale.ROOT);
+    int end = address.indexOf("]:") + 1;
+    if (!address.startsWith("[") || end == 0) {
+      return lowercase;
+    }
+    try {
+      return InetAddress.getByName(address.substring(0, end)).getHostAddress()
+          + address.substring(end);
+    } catch (UnknownHostException malformed) {
+      return lowercase;
     }
   }
 

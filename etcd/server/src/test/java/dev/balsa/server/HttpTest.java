@@ -8,6 +8,7 @@ import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.net.Security;
 import dev.balsa.net.tcp.PeerCalls;
+import dev.balsa.server.rpc.EtcdIds;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
@@ -342,7 +343,8 @@ class HttpTest {
               served.events,
               handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
               Optional::empty,
-              Optional::empty);
+              Optional::empty,
+              new EtcdIds(1, List.of()));
       assertThatThrownBy(() -> ApiServers.start(served.address(), member, TestSettings.SERVER))
           .isInstanceOf(UncheckedIOException.class)
           .hasMessageContaining("cannot listen for clients on")

@@ -26,6 +26,7 @@ import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.memory.MemoryBudget;
+import dev.balsa.server.rpc.EtcdIds;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.WorkerPool;
@@ -97,7 +98,8 @@ final class StaleMember implements AutoCloseable {
             new EventHub(1, Bytes::utf8),
             handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
             Optional::empty,
-            Optional::empty);
+            Optional::empty,
+            new EtcdIds(1, List.of()));
     WorkerPool encoders = new WorkerPool("stale-encoder", 3, limits.tracker(), () -> 0);
     services =
         new EtcdServices(served, SETTINGS, workers, encoders, workers, limits, memory, List.of());

@@ -19,6 +19,7 @@ import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServerSettings.RequestLimits;
 import dev.balsa.server.config.ServerSettings.Timeouts;
 import dev.balsa.server.events.EventHub;
+import dev.balsa.server.rpc.EtcdIds;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.stepped.SteppedCluster;
@@ -138,7 +139,8 @@ public final class TestServer implements AutoCloseable {
             events,
             handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
             Optional::empty,
-            () -> snapshotProblem);
+            () -> snapshotProblem,
+            new EtcdIds(1, List.of()));
     this.server =
         ApiServers.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

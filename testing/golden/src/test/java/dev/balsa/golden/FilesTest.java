@@ -80,6 +80,7 @@ final class FilesTest {
             cluster.clusterId(),
             1,
             Directories.configuration(level).addresses(),
+            List.of(),
             Directories.SETTINGS)
         .restore(backup, backup.lastIndex(), List.of());
     try (DataDirectory data = Directories.open(restored, build);

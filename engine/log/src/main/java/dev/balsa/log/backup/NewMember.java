@@ -27,6 +27,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusterId the ID of the new cluster; may equal that of the source cluster
  * @param member the member ID
  * @param voters the initial members and their addresses, in ascending order
+ * @param aliases see {@link Bootstrap#aliases}; peers with other aliases are rejected
  * @param settings the log settings
  */
 public record NewMember(
@@ -46,6 +48,7 @@ public record NewMember(
     long clusterId,
     long member,
     List<Configuration.Address> voters,
+    List<Long> aliases,
     LogSettings settings) {
   private static final int UNSYNCED_BYTES_MAX = 4 << 20;
 
@@ -59,9 +62,10 @@ public record NewMember(
     void fill(DataDirectory data, SegmentedLog log) throws IOException;
   }
 
-  /** Makes a defensive copy of the list. */
+  /** Makes defensive copies of the lists. */
   public NewMember {
     voters = List.copyOf(voters);
+    aliases = List.copyOf(aliases);
   }
 
   /**
@@ -160,7 +164,8 @@ public record NewMember(
   }
 
   private Bootstrap bootstrap(List<Long> origin) {
-    return Bootstrap.unformed(clusterId, configuration().voters(), origin);
+    List<Long> shared = Stream.concat(origin.stream(), aliases.stream()).toList();
+    return Bootstrap.unformed(clusterId, configuration().voters(), shared).withAliases(aliases);
   }
 
   private void create(

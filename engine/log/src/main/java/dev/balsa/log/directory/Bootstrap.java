@@ -1,5 +1,6 @@
 package dev.balsa.log.directory;
 
+import dev.balsa.core.Check;
 import dev.balsa.core.Configuration;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -16,8 +17,10 @@ import java.util.List;
  *     restored cluster has formed (see {@link #unformed})
  * @param voters the initial voters in ascending order; empty if this member joined later, in which
  *     case the voters are only in the log
+ * @param aliases the IDs under which a server shows the cluster's initial members to its clients,
+ *     or an empty list. Members that joined later have them too. The engine only stores them
  */
-public record Bootstrap(long id, List<Long> voters) {
+public record Bootstrap(long id, List<Long> voters, List<Long> aliases) {
   /** The value for a member that joins an existing cluster. */
   public static final Bootstrap JOINING = new Bootstrap(0, List.of());
 
@@ -31,11 +34,23 @@ public record Bootstrap(long id, List<Long> voters) {
    *     valid {@link Configuration}
    */
   public Bootstrap {
+    aliases = List.copyOf(aliases);
+    Check.range("the number of aliases", aliases.size(), 0, Configuration.VOTERS_MAX);
     voters = voters.isEmpty() ? List.of() : new Configuration(voters).voters();
     if (id == 0 && !voters.isEmpty()) {
       throw new IllegalArgumentException(
           "the bootstrap ID must not be 0 if there are initial voters");
     }
+  }
+
+  /** Creates a value without aliases. */
+  public Bootstrap(long id, List<Long> voters) {
+    this(id, voters, List.of());
+  }
+
+  /** Returns a copy with the given aliases. */
+  public Bootstrap withAliases(List<Long> newAliases) {
+    return new Bootstrap(id, voters, newAliases);
   }
 
   /**

@@ -111,7 +111,7 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
                 directory,
                 clusterId,
                 succeeds ? MemberId.successor(memberId, random) : memberId,
-                succeeds ? Bootstrap.JOINING : bootstrap,
+                succeeds ? Bootstrap.JOINING.withAliases(bootstrap.aliases()) : bootstrap,
                 highestLevel,
                 random);
         opened = true;

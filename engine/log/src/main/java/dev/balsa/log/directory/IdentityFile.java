@@ -79,7 +79,15 @@ final class IdentityFile {
           new Identity(clusterId, memberId, random.getAsLong(), 0, List.of(), bootstrap.id());
       IdentitySlot first =
           new IdentitySlot(
-              ClusterLevel.FIRST, 0, none, bootstrap.voters(), List.of(), false, null, List.of());
+              ClusterLevel.FIRST,
+              0,
+              none,
+              bootstrap.voters(),
+              List.of(),
+              false,
+              null,
+              List.of(),
+              bootstrap.aliases());
       IdentityFile file = new IdentityFile(disk, 1, first);
       file.start(false, false, random);
       return file;
@@ -152,7 +160,7 @@ final class IdentityFile {
   }
 
   synchronized Bootstrap bootstrap() {
-    return new Bootstrap(newest.identity().bootstrapId(), newest.initialVoters());
+    return new Bootstrap(newest.identity().bootstrapId(), newest.initialVoters(), newest.aliases());
   }
 
   /**

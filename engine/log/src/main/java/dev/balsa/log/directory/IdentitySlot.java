@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param logCreated whether a log was created and must therefore exist
  * @param fencedDirectory why this directory is fenced, or null if it is not
  * @param peers the known peers, oldest first
+ * @param aliases see {@link Bootstrap#aliases}
  */
 record IdentitySlot(
     int level,
@@ -32,14 +33,15 @@ record IdentitySlot(
     List<Address> startedWith,
     boolean logCreated,
     @Nullable FencedDirectory fencedDirectory,
-    List<KnownPeer> peers) {
+    List<KnownPeer> peers,
+    List<Long> aliases) {
   /*
    * Layout, big-endian: 0 "BALSAIDT", 8 checksum of the rest, 12 level, 16 generation, 24
    * cluster, 32 bootstrap, 40 member, 48 directory, 56 boot counter, 64 log created (1 or 0), 72
-   * fencing cause or 0, 80 fencing peer, 88 four length-prefixed lists: initial voters; members at
+   * fencing cause or 0, 80 fencing peer, 88 five length-prefixed lists: initial voters; members at
    * the last start (ID, address length, address); incarnations, newest first; peers (member,
-   * directory, boot counter, incarnation). The rest is zero. The first 16 bytes have the same
-   * meaning at every level.
+   * directory, boot counter, incarnation); aliases. The rest is zero. The first 16 bytes have the
+   * same meaning at every level.
    */
   static final int BYTES = 4096;
 
@@ -54,6 +56,7 @@ record IdentitySlot(
     initialVoters = List.copyOf(initialVoters);
     startedWith = List.copyOf(startedWith);
     peers = List.copyOf(peers);
+    aliases = List.copyOf(aliases);
   }
 
   IdentitySlot with(Identity newIdentity) {
@@ -65,7 +68,8 @@ record IdentitySlot(
         startedWith,
         logCreated,
         fencedDirectory,
-        peers);
+        peers,
+        aliases);
   }
 
   IdentitySlot withInitialVoters(List<Long> newInitialVoters) {
@@ -77,12 +81,21 @@ record IdentitySlot(
         startedWith,
         logCreated,
         fencedDirectory,
-        peers);
+        peers,
+        aliases);
   }
 
   IdentitySlot withStartedWith(List<Address> members) {
     return new IdentitySlot(
-        level, generation, identity, initialVoters, members, logCreated, fencedDirectory, peers);
+        level,
+        generation,
+        identity,
+        initialVoters,
+        members,
+        logCreated,
+        fencedDirectory,
+        peers,
+        aliases);
   }
 
   IdentitySlot withLogCreated(boolean newLogMade) {
@@ -94,12 +107,21 @@ record IdentitySlot(
         startedWith,
         newLogMade,
         fencedDirectory,
-        peers);
+        peers,
+        aliases);
   }
 
   IdentitySlot with(FencedDirectory newFencing) {
     return new IdentitySlot(
-        level, generation, identity, initialVoters, startedWith, logCreated, newFencing, peers);
+        level,
+        generation,
+        identity,
+        initialVoters,
+        startedWith,
+        logCreated,
+        newFencing,
+        peers,
+        aliases);
   }
 
   IdentitySlot withPeers(List<KnownPeer> newPeers) {
@@ -111,7 +133,8 @@ record IdentitySlot(
         startedWith,
         logCreated,
         fencedDirectory,
-        newPeers);
+        newPeers,
+        aliases);
   }
 
   IdentitySlot withLevel(int newLevel) {
@@ -123,7 +146,8 @@ record IdentitySlot(
         startedWith,
         logCreated,
         fencedDirectory,
-        peers);
+        peers,
+        aliases);
   }
 
   IdentitySlot generation(long newGeneration) {
@@ -135,7 +159,8 @@ record IdentitySlot(
         startedWith,
         logCreated,
         fencedDirectory,
-        peers);
+        peers,
+        aliases);
   }
 
   ByteBuffer encode() {
@@ -162,6 +187,7 @@ record IdentitySlot(
           bytes.putLong(peer.memberId()).putLong(peer.directoryId());
           bytes.putLong(peer.bootCounter()).putLong(peer.incarnation());
         });
+    put(bytes, aliases, bytes::putLong);
     bytes.clear();
     return bytes.putInt(8, new Checksum(0, 0).of(bytes, 12, BYTES));
   }
@@ -209,6 +235,7 @@ record IdentitySlot(
             bytes,
             () ->
                 new KnownPeer(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong()));
+    List<Long> aliases = list(Configuration.VOTERS_MAX, bytes, bytes::getLong);
     return new IdentitySlot(
         bytes.getInt(12),
         generation,
@@ -217,7 +244,8 @@ record IdentitySlot(
         startedWith,
         logMade,
         cause == 0 ? null : new FencedDirectory(FencedDirectory.Cause.of(cause), by),
-        peers);
+        peers,
+        aliases);
   }
 
   private static Address address(ByteBuffer bytes) {

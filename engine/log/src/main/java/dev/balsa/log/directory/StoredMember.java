@@ -14,9 +14,13 @@ import org.jspecify.annotations.Nullable;
  * @param identity the identity as of the last start
  * @param initialVoters the initial voters of the cluster; empty if the member joined later
  * @param startedWith the members and addresses configured at the last start
+ * @param aliases see {@link Bootstrap#aliases}
  */
 public record StoredMember(
-    Identity identity, List<Long> initialVoters, List<Configuration.Address> startedWith) {
+    Identity identity,
+    List<Long> initialVoters,
+    List<Configuration.Address> startedWith,
+    List<Long> aliases) {
   /**
    * Reads the identity file without modifying it. The member may be running.
    *
@@ -36,7 +40,8 @@ public record StoredMember(
           IdentityFile.peek(FileDisk.at(directory.toRealPath()), directory, highestLevel);
       return slot == null
           ? null
-          : new StoredMember(slot.identity(), slot.initialVoters(), slot.startedWith());
+          : new StoredMember(
+              slot.identity(), slot.initialVoters(), slot.startedWith(), slot.aliases());
     } catch (DataDirectoryException e) {
       throw e;
     } catch (IOException e) {

@@ -112,7 +112,7 @@ class BackupLevelTest {
   private Recovered restore(long toIndex, int expectedLevel) throws IOException {
     Path path = root.resolve("restored");
     LogBackup backup = LogBackup.open(backup(TEST).directory(), TEST);
-    new NewMember(path, 1, 1, VOTERS, SMALL).restore(backup, toIndex, List.of());
+    new NewMember(path, 1, 1, VOTERS, List.of(), SMALL).restore(backup, toIndex, List.of());
     try (DataDirectory data = DataDirectory.open(path, 1, 1, Bootstrap.JOINING, expectedLevel);
         SegmentedLog restored = data.openLog(SMALL)) {
       assertThat(data.level()).isEqualTo(expectedLevel);

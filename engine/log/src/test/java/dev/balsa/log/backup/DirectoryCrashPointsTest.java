@@ -131,7 +131,8 @@ class DirectoryCrashPointsTest {
   }
 
   private static NewMember member(Path directory) {
-    return new NewMember(directory, 1, 1, List.of(new Configuration.Address(1, "a:1")), SMALL);
+    return new NewMember(
+        directory, 1, 1, List.of(new Configuration.Address(1, "a:1")), List.of(), SMALL);
   }
 
   private static void importInto(Path directory) throws IOException {

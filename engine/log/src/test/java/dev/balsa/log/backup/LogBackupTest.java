@@ -113,7 +113,8 @@ class LogBackupTest {
   }
 
   private static NewMember member(Path path) {
-    return new NewMember(path, 1, 1, List.of(new Configuration.Address(1, "a:1")), SMALL);
+    return new NewMember(
+        path, 1, 1, List.of(new Configuration.Address(1, "a:1")), List.of(), SMALL);
   }
 
   private static void beginWith(Path path, NewMember.Content content) throws IOException {
@@ -144,6 +145,12 @@ class LogBackupTest {
         long unformedId = member(path).unformedId(backup, toIndex, List.of(Bytes.utf8(command)));
         assertThat(Bootstrap.haveSameOrigin(unformedId, id)).isEqualTo(command.equals("end"));
       }
+      NewMember other = new NewMember(path, 1, 1, member(path).voters(), List.of(5L), SMALL);
+      assertThat(
+              Bootstrap.haveSameOrigin(
+                  other.unformedId(backup, toIndex, List.of(Bytes.utf8("end"))), id))
+          .as("a member with other aliases has the same origin")
+          .isFalse();
       String state = "";
       if (restored.snapshots().newest() != null) {
         try (SnapshotReader reader = restored.snapshots().openNewest()) {

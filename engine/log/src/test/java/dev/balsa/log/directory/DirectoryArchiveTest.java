@@ -88,6 +88,18 @@ class DirectoryArchiveTest {
   }
 
   @Test
+  void replacementStoresAliases() throws IOException {
+    Path directory = temp.resolve("data");
+    reopen(directory);
+    DataDirectory.setAside(directory);
+    Bootstrap bootstrap = Bootstrap.of(CLUSTER, List.of(3L)).withAliases(List.of(-9L));
+    DataDirectory.open(directory, CLUSTER, 3, bootstrap).close();
+    try (DataDirectory data = DataDirectory.open(directory, CLUSTER, 3, Bootstrap.JOINING)) {
+      assertThat(data.bootstrap()).isEqualTo(Bootstrap.JOINING.withAliases(List.of(-9L)));
+    }
+  }
+
+  @Test
   void neitherArchivesNorConvertsLockedDirectory() throws IOException {
     Path directory = temp.resolve("data");
     try (DataDirectory data =

@@ -69,7 +69,9 @@ public final class AdminService {
     methods.add(
         "Admin/Members",
         MembersRequest.getDefaultInstance(),
-        (call, _) -> call.respond(StatusMessages.membership(member.node().status().members())));
+        (call, _) ->
+            call.respond(
+                StatusMessages.membership(member.node().status().members(), member.ids())));
     methods.add("Admin/AddMember", AddMemberRequest.getDefaultInstance(), this::add);
     methods.add("Admin/PromoteMember", PromoteMemberRequest.getDefaultInstance(), this::promote);
     methods.add("Admin/RemoveMember", RemoveMemberRequest.getDefaultInstance(), this::remove);
@@ -122,7 +124,8 @@ public final class AdminService {
   private void change(Call call, ClusterChange change) {
     if (call.propose()) {
       call.when(
-          cluster.changeAsLeader(change), done -> call.respond(StatusMessages.membership(done)));
+          cluster.changeAsLeader(change),
+          done -> call.respond(StatusMessages.membership(done, member.ids())));
     }
   }
 

@@ -15,6 +15,7 @@ import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.StateHash;
 import dev.balsa.node.UpgradeCheck;
+import dev.balsa.server.rpc.EtcdIds;
 import dev.balsa.server.rpc.ServedMember;
 import java.util.List;
 import java.util.Locale;
@@ -36,7 +37,7 @@ final class StatusMessages {
         .setHighestLevel(status.levels().build().highestLevel())
         .setVersions(versions(status.upgradeCheck()))
         .setMember(identity.memberId())
-        .setCluster(hex(identity.formedId()))
+        .setCluster(hex(member.ids().clusterId(identity)))
         .setDirectory(hex(identity.directoryId()))
         .setBoot(identity.bootCounter())
         .setPhase(name(status.phase()))
@@ -51,14 +52,14 @@ final class StatusMessages {
         .setSnapshotIndex(status.snapshotIndex())
         .setDiskFull(status.diskFull())
         .addAllFollowers(status.followers().stream().map(each -> follower(status, each)).toList())
-        .setMembers(membership(status.members()))
+        .setMembers(membership(status.members(), member.ids()))
         .setStore(store(member.store().view()))
         .setWatchers(watchers)
         .addAllLinks(member.links().get().stream().map(StatusMessages::link).toList())
         .build();
   }
 
-  static Membership membership(MembershipView view) {
+  static Membership membership(MembershipView view, EtcdIds ids) {
     Configuration configuration = view.configuration();
     Membership.Builder membership =
         Membership.newBuilder().setIndex(view.index()).setChanging(view.isChanging());
@@ -67,6 +68,7 @@ final class StatusMessages {
           .addMembersBuilder()
           .setId(id)
           .setName(MemberId.text(id))
+          .setEtcdId(ids.text(id))
           .setAddress(configuration.address(id))
           .setKind(kind(configuration, id));
     }

@@ -31,6 +31,7 @@ import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TickResponse;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
+import dev.balsa.server.rpc.EtcdIds;
 import dev.balsa.server.text.CommandText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,6 +61,7 @@ public final class AuditLog implements NodeObserver, CommandObserver {
 
   private final AuditFile file;
   private final InstantSource clock;
+  private final EtcdIds etcdIds;
 
   /** The last entry that an earlier run has logged, and the last one that it received. */
   private volatile long loggedIndex;
@@ -69,9 +71,10 @@ public final class AuditLog implements NodeObserver, CommandObserver {
   /** The cluster level as of the last applied entry. */
   private volatile int level = ClusterLevel.FIRST;
 
-  AuditLog(AuditFile file, InstantSource clock) {
+  AuditLog(AuditFile file, InstantSource clock, EtcdIds etcdIds) {
     this.file = file;
     this.clock = clock;
+    this.etcdIds = etcdIds;
   }
 
   /**
@@ -81,8 +84,9 @@ public final class AuditLog implements NodeObserver, CommandObserver {
    * @param dataDirectory the member's data directory, which need not exist yet
    * @throws IOException if the file cannot be opened
    */
-  public static AuditLog open(String place, Path dataDirectory) throws IOException {
-    return new AuditLog(AuditFile.open(place, dataDirectory), InstantSource.system());
+  public static AuditLog open(String place, Path dataDirectory, EtcdIds etcdIds)
+      throws IOException {
+    return new AuditLog(AuditFile.open(place, dataDirectory), InstantSource.system(), etcdIds);
   }
 
   /** Waits up to the given time for the queued lines, and closes the file until the next line. */
@@ -285,8 +289,8 @@ public final class AuditLog implements NodeObserver, CommandObserver {
     return Long.toHexString(id);
   }
 
-  private static List<String> ids(List<Long> members) {
-    return members.stream().map(member -> JsonWriter.quoted(id(member))).toList();
+  private List<String> ids(List<Long> members) {
+    return members.stream().map(member -> JsonWriter.quoted(etcdIds.text(member))).toList();
   }
 
   /** Collects the keys of one write into lines of limited length. */

@@ -68,12 +68,14 @@ public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long repla
     }
     for (MemberUrl url : urls) {
       if (now.addresses().stream()
-          .anyMatch(each -> each.member() != id && each.address().equals(url.address()))) {
+          .anyMatch(each ->
+              each.member() != id && MemberUrl.isSameAddress(each.address(), url.address()))) {
         return URL_EXISTS;
       }
       if (published.stream()
           .filter(each -> each.id() != id && now.isMember(each.id()))
-          .anyMatch(each -> each.peerUrls().contains(url.toString()))) {
+          .flatMap(each -> each.peerUrls().stream())
+          .anyMatch(each -> MemberUrl.isSameAddress(each, url.address()))) {
         return URL_EXISTS;
       }
     }

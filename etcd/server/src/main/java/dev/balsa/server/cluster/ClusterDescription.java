@@ -13,7 +13,9 @@ import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.server.rpc.ServedMember;
 import java.io.IOException;
+import java.net.UnknownHostException;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +24,7 @@ import java.util.stream.Stream;
  *
  * @param bootstrapId as in {@link Identity}
  * @param appliedIndex identifies the most recent of several descriptions
+ * @param aliases see {@link Bootstrap#aliases}
  * @param started the members that have run before
  */
 public record ClusterDescription(
@@ -29,6 +32,7 @@ public record ClusterDescription(
     long bootstrapId,
     long appliedIndex,
     Configuration members,
+    List<Long> aliases,
     List<Long> started) {
   /** The request for a description. */
   static final Bytes REQUEST = Bytes.EMPTY;
@@ -44,7 +48,12 @@ public record ClusterDescription(
             .toList();
     Identity identity = member.identity();
     return new ClusterDescription(
-        identity.clusterId(), identity.bootstrapId(), status.appliedIndex(), members, started);
+        identity.clusterId(),
+        identity.bootstrapId(),
+        status.appliedIndex(),
+        members,
+        member.ids().aliases(),
+        started);
   }
 
   /**
@@ -66,6 +75,7 @@ public record ClusterDescription(
           in.anyLong("bootstrap id"),
           in.count("applied index"),
           ConfigurationCodec.decode(in.bytes("members")),
+          Stream.generate(() -> in.anyLong("alias")).limit(in.octet("aliases")).toList(),
           Stream.generate(() -> in.member("started member"))
               .limit(in.remaining() / Long.BYTES)
               .toList());
@@ -80,18 +90,41 @@ public record ClusterDescription(
             .anyLong(clusterId)
             .anyLong(bootstrapId)
             .anyLong(appliedIndex)
-            .bytes(ConfigurationCodec.encode(members));
+            .bytes(ConfigurationCodec.encode(members))
+            .octet(aliases.size());
+    aliases.forEach(out::anyLong);
     started.forEach(out::anyLong);
     return out.written();
   }
 
-  /** Returns the ID of the member at one of the given peer URLs, or 0 if there is none. */
+  /**
+   * Returns the ID of the member at one of the given peer URLs, or 0 if there is none. If no member
+   * has such an address, this resolves host names, as etcd does, and may block.
+   */
   public long memberAt(List<MemberUrl> urls) {
+    List<Long> exact =
+        membersAt(urls, (url, address) -> MemberUrl.isSameAddress(url.address(), address));
+    if (!exact.isEmpty()) {
+      return exact.getFirst();
+    }
+    // The names of several members may resolve to one proxy.
+    List<Long> resolved = membersAt(urls, ClusterDescription::resolvesTo);
+    return resolved.size() == 1 ? resolved.getFirst() : 0;
+  }
+
+  private List<Long> membersAt(List<MemberUrl> urls, BiPredicate<MemberUrl, String> matches) {
     return members.addresses().stream()
-        .filter(each -> urls.stream().anyMatch(url -> url.address().equals(each.address())))
-        .mapToLong(Configuration.Address::member)
-        .findFirst()
-        .orElse(0);
+        .filter(each -> urls.stream().anyMatch(url -> matches.test(url, each.address())))
+        .map(Configuration.Address::member)
+        .toList();
+  }
+
+  private static boolean resolvesTo(MemberUrl url, String address) {
+    try {
+      return url.resolvesTo(address);
+    } catch (UnknownHostException unresolved) {
+      return false;
+    }
   }
 
   /** Returns whether the member is a voter and the cluster still has exactly its initial voters. */

@@ -24,6 +24,7 @@ import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -107,7 +108,7 @@ public final class ClusterService {
   private void remove(Call call, MemberRemoveRequest request) {
     change(
         call,
-        new ClusterChange(Kind.REMOVE, request.getID(), List.of()),
+        new ClusterChange(Kind.REMOVE, member.ids().fromEtcd(request.getID()), List.of()),
         after ->
             MemberRemoveResponse.newBuilder()
                 .setHeader(store.header(0))
@@ -117,7 +118,8 @@ public final class ClusterService {
   private void update(Call call, MemberUpdateRequest request) {
     change(
         call,
-        new ClusterChange(Kind.UPDATE, request.getID(), urls(request.getPeerURLsList())),
+        new ClusterChange(
+            Kind.UPDATE, member.ids().fromEtcd(request.getID()), urls(request.getPeerURLsList())),
         after ->
             MemberUpdateResponse.newBuilder()
                 .setHeader(store.header(0))
@@ -127,7 +129,7 @@ public final class ClusterService {
   private void promote(Call call, MemberPromoteRequest request) {
     change(
         call,
-        new ClusterChange(Kind.PROMOTE, request.getID(), List.of()),
+        new ClusterChange(Kind.PROMOTE, member.ids().fromEtcd(request.getID()), List.of()),
         after ->
             MemberPromoteResponse.newBuilder()
                 .setHeader(store.header(0))
@@ -176,19 +178,24 @@ public final class ClusterService {
   }
 
   private List<Member> members(Configuration configuration) {
-    return configuration.members().stream().map(id -> describe(configuration, id)).toList();
+    return configuration.members().stream()
+        .map(id -> describe(configuration, id))
+        .sorted(Comparator.comparing(Member::getID, Long::compareUnsigned))
+        .toList();
   }
 
   private Member describe(Configuration configuration, long id) {
     Member.Builder described =
-        Member.newBuilder().setID(id).setIsLearner(configuration.learners().contains(id));
+        Member.newBuilder()
+            .setID(member.ids().toEtcd(id))
+            .setIsLearner(configuration.learners().contains(id));
     String address = configuration.address(id);
     MemberAttributes attributes = member.store().view().members().get(id);
     if (attributes != null) {
       described.setName(attributes.name()).addAllClientURLs(attributes.clientUrls());
       // The configuration determines the address; the attributes only add schemes and additional
       // URLs.
-      if (attributes.peerUrls().stream().anyMatch(url -> url.endsWith("//" + address))) {
+      if (attributes.peerUrls().stream().anyMatch(url -> MemberUrl.isSameAddress(url, address))) {
         return described.addAllPeerURLs(attributes.peerUrls()).build();
       }
     }

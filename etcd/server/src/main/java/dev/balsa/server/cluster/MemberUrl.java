@@ -1,8 +1,13 @@
 package dev.balsa.server.cluster;
 
+import dev.balsa.net.HostPort;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
+import java.net.UnknownHostException;
+import java.util.Collections;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -60,6 +65,23 @@ public record MemberUrl(boolean isTls, String host, int port) {
   /** Returns {@code host:port}, the format used in a Raft configuration. */
   public String address() {
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+  }
+
+  /**
+   * Returns whether two peer URLs or {@code host:port} addresses differ only in scheme or notation.
+   */
+  static boolean isSameAddress(String one, String other) {
+    return HostPort.normalize(one.replaceFirst("^https?://", ""))
+        .equals(HostPort.normalize(other.replaceFirst("^https?://", "")));
+  }
+
+  /** Returns whether this URL and a {@code host:port} resolve to a common address. May block. */
+  public boolean resolvesTo(String address) throws UnknownHostException {
+    return isSameAddress(address(), address)
+        || (port == HostPort.port(address)
+            && !Collections.disjoint(
+                List.of(InetAddress.getAllByName(host)),
+                List.of(InetAddress.getAllByName(HostPort.host(address)))));
   }
 
   /** Returns whether this URL names a Unix socket. */

@@ -110,7 +110,7 @@ public final class MaintenanceService {
             .setDbSize(Math.max(1, member.dbSizeBytes(view)))
             .setDbSizeInUse(Math.max(1, view.sizeBytes()))
             .setDbSizeQuota(view.quotaBytes(member.limits()))
-            .setLeader(status.leader())
+            .setLeader(member.ids().toEtcd(status.leader()))
             .setRaftIndex(status.commitIndex())
             .setRaftTerm(status.term())
             .setRaftAppliedIndex(status.appliedIndex())
@@ -166,7 +166,7 @@ public final class MaintenanceService {
    * Converts alarms. The quota alarm applies to all members, so each reports it with its own ID.
    */
   private List<AlarmMember> describe(List<Alarm> alarms) {
-    long self = member.identity().memberId();
+    long self = member.etcdId();
     return alarms.stream()
         .map(each ->
             AlarmMember.newBuilder()
@@ -179,7 +179,7 @@ public final class MaintenanceService {
 
   private void moveLeader(Call call, MoveLeaderRequest request) {
     NodeStatus status = member.node().status();
-    long target = request.getTargetID();
+    long target = member.ids().fromEtcd(request.getTargetID());
     if (status.role() != RoleName.LEADER) {
       call.respond(NOT_LEADER);
     } else if (target == status.member()) {

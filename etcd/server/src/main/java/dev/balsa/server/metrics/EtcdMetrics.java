@@ -72,7 +72,7 @@ public final class EtcdMetrics {
     out.info(
         "etcd_server_id",
         "The ID of this member.",
-        label("server_id", Long.toHexString(status.member())));
+        label("server_id", member.ids().text(status.member())));
     out.gauge(
         "etcd_server_has_leader",
         "1 if this member has a leader, otherwise 0.",
@@ -167,16 +167,16 @@ public final class EtcdMetrics {
 
   private void peers(PrometheusText out) {
     long self = member.identity().memberId();
-    String local = label("Local", Long.toHexString(self)) + ",";
+    String local = label("Local", member.ids().text(self)) + ",";
     out.family("etcd_network_known_peers", "gauge", "1 for each member of the cluster.");
     for (long each : member.node().status().members().configuration().members()) {
-      out.sample("etcd_network_known_peers", local + label("Remote", Long.toHexString(each)), 1);
+      out.sample("etcd_network_known_peers", local + label("Remote", member.ids().text(each)), 1);
     }
     out.family("etcd_network_active_peers", "gauge", "1 if connected to the peer, otherwise 0.");
     for (PeerConnectionStatus link : member.links().get()) {
       out.sample(
           "etcd_network_active_peers",
-          local + label("Remote", Long.toHexString(link.member())),
+          local + label("Remote", member.ids().text(link.member())),
           bool(link.state() == PeerConnectionStatus.State.CONNECTED));
     }
     byPeer(
@@ -203,7 +203,7 @@ public final class EtcdMetrics {
         .links()
         .get()
         .forEach(link ->
-            out.buckets(name, label("To", Long.toHexString(link.member())), link.roundTrips()));
+            out.buckets(name, label("To", member.ids().text(link.member())), link.roundTrips()));
   }
 
   private void byPeer(
@@ -217,7 +217,8 @@ public final class EtcdMetrics {
         .links()
         .get()
         .forEach(link ->
-            out.sample(name, label(key, Long.toHexString(link.member())), value.applyAsLong(link)));
+            out.sample(
+                name, label(key, member.ids().text(link.member())), value.applyAsLong(link)));
   }
 
   private static void process(PrometheusText out) {

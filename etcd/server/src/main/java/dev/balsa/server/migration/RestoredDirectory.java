@@ -33,9 +33,13 @@ import tools.jackson.databind.json.JsonMapper;
  * @param clusterId etcd's cluster ID, which depends on the token and the peer URLs
  * @param name the name of the member that the directory belongs to
  * @param peerUrls the peer URLs of all members, by name
+ * @param memberIds etcd's IDs of all members, in name order
  */
 public record RestoredDirectory(
-    long clusterId, String name, SortedMap<String, List<MemberUrl>> peerUrls) {
+    long clusterId,
+    String name,
+    SortedMap<String, List<MemberUrl>> peerUrls,
+    List<Long> memberIds) {
   private static final String FIRST_SEGMENT = "0000000000000000-0000000000000000.wal";
 
   /** Exceeds the size of the records that etcdutl writes. */
@@ -85,6 +89,7 @@ public record RestoredDirectory(
     Map<Bytes, Bytes> meta = new HashMap<>();
     buckets.forEach(EtcdSchema.META, meta::put);
     Map<String, String> namesById = new HashMap<>();
+    SortedMap<String, Long> ids = new TreeMap<>();
     SortedMap<String, List<MemberUrl>> urls = new TreeMap<>();
     buckets.forEach(
         "members",
@@ -92,6 +97,7 @@ public record RestoredDirectory(
           JsonNode member = JsonMapper.shared().readTree(json.utf8());
           String name = member.path("name").asString();
           namesById.put(id.utf8(), name);
+          ids.put(name, Long.parseUnsignedLong(id.utf8(), 16));
           urls.put(
               name,
               member
@@ -105,7 +111,7 @@ public record RestoredDirectory(
     boolean isApplied =
         Objects.equals(EtcdSchema.number(entries), meta.get(EtcdSchema.APPLIED_INDEX));
     return own != null && isApplied && urls.size() == entries
-        ? new RestoredDirectory(number(metadata, 2), own, urls)
+        ? new RestoredDirectory(number(metadata, 2), own, urls, List.copyOf(ids.values()))
         : null;
   }
 

@@ -43,6 +43,7 @@ import java.util.function.Supplier;
  * @param calls see {@link dev.balsa.net.tcp.TcpTransport#calls}
  * @param peerCertificates see {@link dev.balsa.net.tcp.TcpTransport#pollCertificates}
  * @param snapshotProblem supplies the reason that it cannot take snapshots, if any
+ * @param ids translates the IDs in etcd's API
  */
 public record ServedMember(
     Supplier<Identity> identitySupplier,
@@ -55,9 +56,15 @@ public record ServedMember(
     EventHub events,
     Function<PeerCalls.Handler, PeerCalls> calls,
     Supplier<Optional<CurrentCertificates>> peerCertificates,
-    Supplier<Optional<String>> snapshotProblem) {
+    Supplier<Optional<String>> snapshotProblem,
+    EtcdIds ids) {
   public Identity identity() {
     return identitySupplier.get();
+  }
+
+  /** Returns the ID of this member in etcd's API. */
+  public long etcdId() {
+    return ids.toEtcd(identity().memberId());
   }
 
   /** Encodes a command with this member's limits, at the level in force. */
@@ -67,12 +74,13 @@ public record ServedMember(
 
   /**
    * Returns the stored alarms, and a NOSPACE alarm for this member while it rejects writes for lack
-   * of disk space. That alarm is not stored, so it does not stop members that have space.
+   * of disk space. That alarm is not stored, so it does not stop members that have space. All
+   * alarms have the member IDs of etcd's API.
    */
   public List<Alarm> alarms(StoreView view) {
     List<Alarm> alarms = new ArrayList<>(view.alarms());
     if (node.coreStatus().lacksSpace()) {
-      alarms.add(new Alarm(identity().memberId(), Alarm.Type.NOSPACE));
+      alarms.add(new Alarm(etcdId(), Alarm.Type.NOSPACE));
     }
     return alarms;
   }
@@ -103,6 +111,7 @@ public record ServedMember(
         events,
         member.transport()::calls,
         member.transport()::pollCertificates,
-        () -> Optional.ofNullable(member.snapshotProblem()));
+        () -> Optional.ofNullable(member.snapshotProblem()),
+        new EtcdIds(member.identity().clusterId(), member.aliases()));
   }
 }

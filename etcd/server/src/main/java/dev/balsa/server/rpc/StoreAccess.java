@@ -21,7 +21,6 @@ import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.ResponseWaiters.Waiter;
-import dev.balsa.log.directory.Identity;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.error.ApiError;
@@ -363,10 +362,10 @@ public final class StoreAccess {
 
   /** Returns a response header with the given revision, which is omitted if it is 0. */
   public ResponseHeader header(long revision) {
-    Identity identity = member.identity();
+
     return ResponseHeader.newBuilder()
-        .setClusterId(identity.formedId())
-        .setMemberId(identity.memberId())
+        .setClusterId(member.ids().clusterId(member.identity()))
+        .setMemberId(member.etcdId())
         .setRevision(revision)
         .setRaftTerm(member.node().coreStatus().term())
         .build();

@@ -24,6 +24,7 @@ import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.node.NodeEvent;
+import dev.balsa.server.rpc.EtcdIds;
 import dev.balsa.testing.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -106,7 +107,7 @@ class AuditLogTest {
             {index:9,operation:lease-grant,revision:3,internal:true,lease:1f,ttl:1}
             {index:10,operation:put,revision:4,internal:true,lease:1f,put:[leased]}
             {index:12,operation:lease-expire,revision:5,lease:1f,deleted:[leased]}
-            {index:13,operation:membership,voters:[1,2,1a],learners:[]}\
+            {index:13,operation:membership,voters:[a1,a2,4226d678b398706b],learners:[]}\
             """);
   }
 
@@ -185,7 +186,9 @@ class AuditLogTest {
 
   /** Starts a member and replays its log. */
   private void start(AuditFile output) {
-    audit = new AuditLog(output, InstantSource.fixed(Instant.EPOCH));
+    audit =
+        new AuditLog(
+            output, InstantSource.fixed(Instant.EPOCH), new EtcdIds(1, List.of(0xa1L, 0xa2L)));
     store = new Store();
     store.observer(audit);
     Recovered recovered =

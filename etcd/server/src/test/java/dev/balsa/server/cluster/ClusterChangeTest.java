@@ -40,6 +40,10 @@ class ClusterChangeTest {
           ADD_VOTER,   3, new:1,     1,
           ADD_VOTER,   3, two:1,     1, Peer URLs already exists
           ADD_VOTER,   3, spare:1,   1, Peer URLs already exists
+          ADD_VOTER,   3, TWO:1,     1, Peer URLs already exists
+          ADD_VOTER,   3, tls:1,     1, Peer URLs already exists
+          ADD_VOTER,   3, [0::A]:1,  1, Peer URLs already exists
+          ADD_VOTER,   3, [::a]:2,   1,
           ADD_VOTER,   3, removed:1, 1,
           ADD_LEARNER, 3, new:1,     2,
           ADD_LEARNER, 3, new:1,     1, too many learner members in cluster
@@ -56,7 +60,11 @@ class ClusterChangeTest {
       ClusterChange.Kind kind, long id, String address, int learnersMax, String error) {
     List<MemberAttributes> published =
         List.of(
-            new MemberAttributes(2, "", List.of("http://two:1", "http://spare:1"), List.of()),
+            new MemberAttributes(
+                2,
+                "",
+                List.of("http://two:1", "http://spare:1", "https://tls:1", "http://[::a]:1"),
+                List.of()),
             new MemberAttributes(9, "", List.of("http://removed:1"), List.of()));
     ClusterChange change = new ClusterChange(kind, id, urls("first:1", address));
     ApiError actual = change.check(MEMBERS, published, learnersMax);
@@ -90,16 +98,38 @@ class ClusterChangeTest {
     }
   }
 
+  @Test
+  void descriptionResolvesNamesUnlessTheResultIsAmbiguous() throws IOException {
+    var members =
+        new Configuration(
+            List.of(1L, 2L, 3L),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(
+                new Address(1, "localhost:1"),
+                new Address(2, "localhost:2"),
+                new Address(3, "127.0.0.1:2")));
+    var description = new ClusterDescription(7, 8, 0, members, List.of(-1L, 5L), List.of(1L));
+    assertThat(ClusterDescription.decode(description.encode())).isEqualTo(description);
+    assertThat(description.memberAt(urls("127.0.0.1:1"))).isEqualTo(1);
+    assertThat(description.memberAt(urls("LOCALHOST:2"))).isEqualTo(2);
+    assertThat(description.memberAt(urls("127.0.0.1:2"))).isEqualTo(3);
+    assertThat(description.memberAt(urls("127.1:2"))).isZero();
+  }
+
   /** A process without data may start as an initial voter only if the voters never changed. */
   @Test
   void descriptionIdentifiesMemberAndInitialVoters() {
     long initial = Bootstrap.of(7, List.of(1L)).id();
-    var unchanged = new ClusterDescription(7, initial, 0, MEMBERS, List.of());
+    var unchanged = new ClusterDescription(7, initial, 0, MEMBERS, List.of(), List.of());
     assertThat(unchanged.memberAt(urls("other:1", "two:1"))).isEqualTo(2);
     assertThat(unchanged.memberAt(urls("two:2"))).isZero();
     assertThat(unchanged.isInitialVoter(1)).isTrue();
     assertThat(unchanged.isInitialVoter(2)).isFalse();
-    assertThat(new ClusterDescription(7, initial + 1, 0, MEMBERS, List.of()).isInitialVoter(1))
+    assertThat(
+            new ClusterDescription(7, initial + 1, 0, MEMBERS, List.of(), List.of())
+                .isInitialVoter(1))
         .isFalse();
   }
 

@@ -22,6 +22,7 @@ import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.limits.ClientLimits;
+import dev.balsa.server.rpc.EtcdIds;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.rpc.ServedMember;
@@ -218,7 +219,8 @@ final class SimulatedServers implements World.Observer, AutoCloseable {
               new EventHub(id, Bytes::utf8),
               _ -> new PeerCalls(new Security.LoopbackOnly(), id),
               Optional::empty,
-              Optional::empty);
+              Optional::empty,
+              new EtcdIds(1, List.of()));
       WorkerPool workers =
           new WorkerPool(new SimulatedExecutor(this::schedule), 3, limits.tracker(), () -> 0);
       services = ApiServers.withoutPort(member, SETTINGS, workers, limits);

@@ -129,6 +129,7 @@ public final class NewCluster {
         cluster.clusterId(),
         cluster.member(member).id(),
         voters,
+        cluster.part().aliases(),
         cluster.memberSettings().log());
   }
 

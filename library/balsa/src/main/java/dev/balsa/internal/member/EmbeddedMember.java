@@ -339,6 +339,11 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
     return cluster.name();
   }
 
+  /** See {@link MemberConfig#aliases}. */
+  public List<Long> aliases() {
+    return cluster.part().aliases();
+  }
+
   public MemberSettings memberSettings() {
     return cluster.memberSettings();
   }

@@ -218,7 +218,7 @@ public record MemberAssembly(
           path,
           cluster.clusterId(),
           member,
-          cluster.bootstrap(),
+          cluster.bootstrap().withAliases(cluster.part().aliases()),
           cluster.part().build().highestLevel());
     } catch (DataDirectoryException e) {
       throw startFailure(e);

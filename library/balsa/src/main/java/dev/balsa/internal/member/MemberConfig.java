@@ -57,9 +57,13 @@ public record MemberConfig(
 
   /** How a member takes part in the cluster. */
   public record Part(
-      boolean joins, boolean rejoins, List<MachineType<?, ?, ?>> machines, Build build) {
+      boolean joins,
+      boolean rejoins,
+      List<MachineType<?, ?, ?>> machines,
+      Build build,
+      List<Long> aliases) {
     /** An initial member without custom state machines. */
-    static final Part DEFAULT = new Part(false, false, List.of(), Build.current());
+    static final Part DEFAULT = new Part(false, false, List.of(), Build.current(), List.of());
   }
 
   /** Creates an observer for a member that is about to start. */
@@ -99,7 +103,7 @@ public record MemberConfig(
       if (!ids.add(member.id())) {
         throw new IllegalArgumentException("duplicate member ID " + member.id());
       }
-      if (!addresses.add(member.address())) {
+      if (!addresses.add(HostPort.normalize(member.address()))) {
         throw new IllegalArgumentException("duplicate member address " + member.address());
       }
     }
@@ -186,24 +190,29 @@ public record MemberConfig(
    * with its number, it is fenced, and joins as that directory's replacement on its next start.
    */
   public MemberConfig joining() {
-    return part(new Part(true, part.rejoins(), part.machines(), part.build()));
+    return part(new Part(true, part.rejoins(), part.machines(), part.build(), part.aliases()));
   }
 
   /** Returns a copy for a member that replaces a lost directory; see docs/server/repair.md. */
   public MemberConfig rejoining() {
-    return part(new Part(part.joins(), true, part.machines(), part.build()));
+    return part(new Part(part.joins(), true, part.machines(), part.build(), part.aliases()));
   }
 
   /** Returns a copy with an additional state machine; see {@link dev.balsa.MemberBuilder}. */
   public <C, R extends @Nullable Object, S> MemberConfig machine(
       Supplier<? extends Machine<C, R, S>> factory) {
     var machines = MachineTypes.with(part.machines(), MachineTypes.of(factory));
-    return part(new Part(part.joins(), part.rejoins(), machines, part.build()));
+    return part(new Part(part.joins(), part.rejoins(), machines, part.build(), part.aliases()));
   }
 
   /** Returns a copy for a member that acts as another build, for tests of upgrades. */
   public MemberConfig build(Build build) {
-    return part(new Part(part.joins(), part.rejoins(), part.machines(), build));
+    return part(new Part(part.joins(), part.rejoins(), part.machines(), build, part.aliases()));
+  }
+
+  /** Returns a copy with the given {@link Bootstrap#aliases}, which a new directory stores. */
+  public MemberConfig aliases(List<Long> aliases) {
+    return part(new Part(part.joins(), part.rejoins(), part.machines(), part.build(), aliases));
   }
 
   private MemberConfig part(Part newPart) {

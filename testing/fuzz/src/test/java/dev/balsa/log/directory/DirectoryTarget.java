@@ -122,7 +122,7 @@ final class DirectoryTarget implements FuzzTarget {
       return false;
     }
     Path restored = root.resolve("restored");
-    new NewMember(restored, 1, 1, MEMBERS.addresses(), SETTINGS)
+    new NewMember(restored, 1, 1, MEMBERS.addresses(), List.of(), SETTINGS)
         .restore(backup, backup.lastIndex(), List.of());
     that(
         DirectorySummary.at(restored, 1, 1, ClusterLevel.LATEST).lastIndex() == backup.lastIndex(),

@@ -26,7 +26,8 @@ public final class PeerCallBodies {
         select(0, new ClusterChange(Kind.REMOVE, 2, List.of()).encode(1)),
         select(1, new ChangeOutcome.Done(MEMBERS).encode()),
         select(1, new ChangeOutcome.Rejected(ClusterChange.NOT_FOUND).encode()),
-        select(2, new ClusterDescription(1, 2, 3, MEMBERS, List.of(1L)).encode()));
+        select(
+            2, new ClusterDescription(1, 2, 3, MEMBERS, List.of(-5L, 6L), List.of(1L)).encode()));
   }
 
   /** Returns whether the selected decoder accepts the body. */

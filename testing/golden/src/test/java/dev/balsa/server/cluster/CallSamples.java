@@ -24,7 +24,7 @@ public final class CallSamples {
     samples.add(
         new Sample(
             "request for a description", describe, ClusterDescription.REQUEST, bytes -> bytes));
-    var description = new ClusterDescription(1, 2, 3, members, List.of(1L, 2L));
+    var description = new ClusterDescription(1, 2, 3, members, List.of(-5L, 6L), List.of(1L, 2L));
     samples.add(
         new Sample("description", description, description.encode(), ClusterDescription::decode));
     var urls = List.of(MemberUrl.parse("http://a:1"), MemberUrl.parse("https://[::1]:2"));
