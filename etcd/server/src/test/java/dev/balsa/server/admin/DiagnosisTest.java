@@ -237,7 +237,7 @@ class DiagnosisTest {
                 List.of()))
         .last()
         .asString()
-        .contains("[4] must catch up before voting");
+        .contains("[4] must catch up before the voters change");
     MembershipView none = new MembershipView(Configuration.NONE, 0, true);
     assertThat(Diagnosis.lines(status(RoleName.FOLLOWER, 2, none, false), List.of()))
         .containsExactly(

@@ -27,7 +27,7 @@ final class Submissions {
   /** Returns the files of a complete simulated run; different seeds give different runs. */
   static Map<String, byte[]> run(Path scratch, Student student, int seed) throws Exception {
     Path directory =
-        LabFixtures.directory(Files.createTempDirectory(scratch, "run"), student, seed * 10_000);
+        LabFixtures.directory(Files.createTempDirectory(scratch, "run"), student, seed * 10_000L);
     Map<String, byte[]> files = new TreeMap<>();
     try (Stream<Path> all = Files.list(directory)) {
       for (Path file : all.filter(Files::isRegularFile).toList()) {
