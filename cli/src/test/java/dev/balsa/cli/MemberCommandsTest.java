@@ -263,7 +263,7 @@ class MemberCommandsTest {
     try {
       Await.until(
           "the change has begun",
-          () -> !process.isAlive() || group.run("member list").out().contains("5 "));
+          () -> !process.isAlive() || group.run("member list").out().contains("127.0.0.1:1 "));
       process.destroy();
       Await.result(process.onExit());
       assertThat(output).content().contains("it will continue; check with 'balsa member list'");

@@ -9,6 +9,7 @@ import dev.balsa.etcd.rpc.CompactionRequest;
 import dev.balsa.etcd.rpc.StatusRequest;
 import dev.balsa.etcd.rpc.StatusResponse;
 import dev.balsa.testing.Await;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,8 @@ class StoreSizeTest {
   void statusCountsCompactedDataThatIsStillInTables(@TempDir Path directory) {
     try (Fixture member = Fixture.start(directory, "--store-memory-bytes=0");
         EtcdClient client =
-            new EtcdClient(new InetSocketAddress("127.0.0.1", member.ports.get(1)))) {
+            new EtcdClient(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), member.ports.get(1)))) {
       member.run("put", "a", "v".repeat(100_000));
       assertThat(member.run("snapshot").code()).isZero();
       member.run("del", "a");

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -47,21 +48,27 @@ final class Structures {
 
   private static final Map<Type, List<?>> POOLS =
       Map.of(
-          boolean.class, List.of(false, true),
-          long.class, numbers(),
-          Long.class, numbers(),
-          Bytes.class, keys(),
-          String.class, List.of("", "root", "u", "r", "Ledger"),
+          boolean.class,
+          List.of(false, true),
+          long.class,
+          numbers(),
+          Long.class,
+          numbers(),
+          OptionalLong.class,
+          List.of(OptionalLong.empty(), OptionalLong.of(0), OptionalLong.of(1000)),
+          Bytes.class,
+          keys(),
+          String.class,
+          List.of("", "root", "u", "r", "Ledger"),
           StoreLimits.class,
-              List.of(
-                  StoreLimits.DEFAULT,
-                  SMALL_HISTORY,
-                  SMALL_QUOTA,
-                  SMALL_HISTORY.withStoreBytes(2_000),
-                  new StoreLimits(64, 64, 256, 4, 1 << 20, 400, 3, 0, 2048)),
+          List.of(
+              StoreLimits.DEFAULT,
+              SMALL_HISTORY,
+              SMALL_QUOTA,
+              SMALL_HISTORY.withStoreBytes(2_000),
+              new StoreLimits(64, 64, 256, 4, 1 << 20, 400, 3, 0, 2048)),
           SessionLimits.class,
-              List.of(
-                  SessionLimits.DEFAULT, SMALL_SESSIONS, new SessionLimits(1, 1, 1024, 1024, 100)));
+          List.of(SessionLimits.DEFAULT, SMALL_SESSIONS, new SessionLimits(1, 1, 1024, 1024, 100)));
 
   /** Reflection is too slow to repeat for every value. */
   private static final Map<Class<?>, List<Class<?>>> KINDS = new HashMap<>();
