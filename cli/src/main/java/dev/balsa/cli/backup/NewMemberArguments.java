@@ -144,9 +144,10 @@ final class NewMemberArguments {
               + "--members");
     }
     members.forEach((each, address) -> all.add(Member.of(each, address)));
+    List<Long> etcdIds = id == null ? initialCluster().etcdIds(clusterName()) : List.of();
     return MemberConfig.of(all)
-        .name(clusterName())
-        .aliases(id == null ? initialCluster().etcdIds(clusterName()) : List.of())
+        .name(id == null ? InitialCluster.clusterName(etcdIds) : clusterName())
+        .aliases(etcdIds)
         .directory(memberDirectory());
   }
 

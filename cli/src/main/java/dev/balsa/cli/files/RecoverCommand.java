@@ -125,10 +125,6 @@ public final class RecoverCommand implements Callable<Integer> {
     NewCluster.Survivor survivor =
         QuorumRecovery.survivor(name, Objects.requireNonNullElse(newName, name), files, id);
     DirectorySummary data = survivor.data();
-    if (data.members().isNone()) {
-      throw new Failure(
-          ExitCode.USAGE, "Member " + id + " never joined a cluster, so it has no data.");
-    }
     Member self = self(data);
     List<Long> listening = NewCluster.listeningVoters(data);
     out.println(json ? json(data, listening) : text(data, listening));

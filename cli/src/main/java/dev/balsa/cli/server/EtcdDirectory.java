@@ -73,14 +73,18 @@ final class EtcdDirectory {
           new NewCluster.Imported(
               directory, built, data.wasBumped() ? new RestoreRequest(0) : new RestoreRequest()),
           MemberConfig.of(initial.members())
-              .name(MemberConfig.nameOf(restored.clusterId()))
+              .name(InitialCluster.clusterName(restored.memberIds()))
               .aliases(restored.memberIds())
               .settings(settings)
               .directory(target),
           initial.number(restored.name()),
           /* force= */ false);
     }
-    if (!data.wasBumped()) {
+    if (data.wasBumped()) {
+      ServerLog.warn(
+          "the revision is the one that --bump-revision has set; if Balsa has restored this snapshot"
+              + " before, clients may have seen higher ones, so restore it without that option");
+    } else {
       ServerLog.warn(
           "the snapshot was restored without --bump-revision, so the revision will be raised"
               + " past all earlier ones and the history compacted");

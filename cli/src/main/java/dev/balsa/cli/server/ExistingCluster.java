@@ -7,11 +7,13 @@ import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.Security;
+import dev.balsa.server.ServerConfig;
 import dev.balsa.server.cluster.ClusterDescription;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.server.rpc.EtcdIds;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +41,18 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
   private static final int PROBE_MILLIS = 2_000;
 
   private static final int RETRY_MILLIS = 500;
+
+  /** Returns the other members in the configuration of a server. */
+  static ExistingCluster of(ServerConfig config) {
+    Security security = config.cluster().network().security();
+    List<MemberUrl> others = new ArrayList<>();
+    List<MemberUrl> own = new ArrayList<>();
+    for (Member member : config.cluster().members()) {
+      MemberUrl url = new MemberUrl(security instanceof Security.Tls, member.host(), member.port());
+      (member.id() == config.member() ? own : others).add(url);
+    }
+    return new ExistingCluster(others, own, security);
+  }
 
   /** Finds the member that was added for this process. */
   MemberIdentity join() throws InterruptedException {
@@ -86,7 +100,13 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
   @Nullable MemberIdentity formerIdentity() {
     ClusterDescription cluster = newest(describe(JOIN_MILLIS, new ConcurrentHashMap<>()));
     long id = cluster == null ? 0 : cluster.memberAt(own);
-    return cluster != null && cluster.started().contains(id) ? identity(cluster, id, true) : null;
+    if (cluster == null || !cluster.started().contains(id)) {
+      return null;
+    }
+    if (!MemberId.isReplaceable(id)) {
+      throw lostData(cluster, id);
+    }
+    return identity(cluster, id, true);
   }
 
   /**
@@ -128,8 +148,9 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
         "Member "
             + hex
             + " has already been bootstrapped, but this data directory is empty. Check "
-            + "--data-dir. If its data is lost, start it with --rejoin, or run 'etcdctl "
-            + "member remove "
+            + "--data-dir. If its data is lost, "
+            + (MemberId.isReplaceable(id) ? "start it with --rejoin, or " : "")
+            + "run 'etcdctl member remove "
             + hex
             + "' and 'etcdctl member add', and start it with --initial-cluster-state existing.");
   }

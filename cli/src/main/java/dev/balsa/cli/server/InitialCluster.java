@@ -74,10 +74,11 @@ public record InitialCluster(SortedMap<String, List<MemberUrl>> urls) {
   }
 
   /**
-   * Derives the ID of a new cluster. Names and URLs are included because most clusters keep the
-   * default token.
+   * Returns the engine's name for the cluster whose initial members have these {@link #etcdIds}. It
+   * is the same whether the cluster started empty or was restored, so a member that has lost its
+   * data recognizes its cluster by its flags.
    */
-  long clusterId(String token) {
-    return MemberConfig.id(token + " " + urls);
+  public static String clusterName(List<Long> etcdIds) {
+    return MemberConfig.nameOf(MemberConfig.id(etcdIds.toString()));
   }
 }

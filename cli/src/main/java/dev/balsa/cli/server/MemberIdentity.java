@@ -146,11 +146,10 @@ record MemberIdentity(
     if (flags.oneOf(Flag.INITIAL_CLUSTER_STATE, "new", "existing").equals("existing")) {
       return existing.join();
     }
-    String token = flags.text(Flag.INITIAL_CLUSTER_TOKEN);
-    long clusterId = initial.clusterId(token);
-    existing.requireNotBootstrapped(clusterId);
-    return new MemberIdentity(
-        MemberConfig.nameOf(clusterId), number, initial.members(), false, initial.etcdIds(token));
+    List<Long> etcdIds = initial.etcdIds(flags.text(Flag.INITIAL_CLUSTER_TOKEN));
+    String clusterName = InitialCluster.clusterName(etcdIds);
+    existing.requireNotBootstrapped(MemberConfig.id(clusterName));
+    return new MemberIdentity(clusterName, number, initial.members(), false, etcdIds);
   }
 
   /** Returns whether two URLs may name one port. A new pod's name is often not yet resolvable. */

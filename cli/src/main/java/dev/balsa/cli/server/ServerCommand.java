@@ -2,9 +2,11 @@ package dev.balsa.cli.server;
 
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.BalsaStartException.Kind;
+import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.node.Build;
 import dev.balsa.node.RemovedException;
 import dev.balsa.server.Server;
+import dev.balsa.server.ServerConfig;
 import dev.balsa.server.config.Version;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.server.process.MemberStoppedException;
@@ -127,7 +129,7 @@ public final class ServerCommand implements Callable<Integer> {
     }
     ServerLog log = ServerLog.install(flags);
     try {
-      Server.run(ServerFlags.config(flags), new ServerProcess(flags, log));
+      serve(flags, log, ServerFlags.config(flags));
       return ExitCode.DONE.number();
     } catch (MemberStoppedException stopped) {
       if (stopped.reason() instanceof RemovedException) {
@@ -144,6 +146,18 @@ public final class ServerCommand implements Callable<Integer> {
       throw failed;
     } finally {
       log.flush();
+    }
+  }
+
+  private static void serve(Flags flags, ServerLog log, ServerConfig config)
+      throws IOException, InterruptedException {
+    try {
+      Server.run(config, new ServerProcess(flags, log, ExistingCluster.of(config)));
+    } catch (ServerProcess.ClusterFoundException found) {
+      ServerLog.warn(
+          "this member has run before and lost its data; restarting to join as its replacement");
+      DataDirectory.setAside(flags.memberDirectory());
+      serve(flags, log, ServerFlags.config(flags, found.identity));
     }
   }
 }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Converts flags to a {@link ServerConfig}. */
 public final class ServerFlags {
@@ -33,6 +34,12 @@ public final class ServerFlags {
    * @throws IllegalArgumentException if a flag is invalid
    */
   public static ServerConfig config(Flags flags) throws IOException, InterruptedException {
+    return config(flags, null);
+  }
+
+  /** Like {@link #config(Flags)}, with the identity if it is already known. */
+  static ServerConfig config(Flags flags, @Nullable MemberIdentity known)
+      throws IOException, InterruptedException {
     EtcdDirectory.importIfRestored(flags);
     ServerSettings settings = FlagSettings.server(flags);
     MemberSettings limits = FlagSettings.member(flags);
@@ -42,7 +49,7 @@ public final class ServerFlags {
     Security peers = peerSecurity(flags, peerUrls);
     TlsFlags.warnOfSharedCa(
         listeners.stream().map(Listener::security).toList(), peers, ServerLog::warn);
-    MemberIdentity identity = MemberIdentity.of(flags, peers);
+    MemberIdentity identity = known != null ? known : MemberIdentity.of(flags, peers);
     MemberConfig cluster = identity.cluster(flags, peers).settings(limits);
     if (flags.isOn(Flag.REJOIN)) {
       cluster = cluster.rejoining();

@@ -5,6 +5,8 @@ import dev.balsa.kv.CommandObserver;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.Build;
+import dev.balsa.node.NodeStatus;
+import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.Server;
 import dev.balsa.server.audit.AuditLog;
 import dev.balsa.server.rpc.EtcdIds;
@@ -18,12 +20,24 @@ final class ServerProcess implements Server.Lifecycle {
 
   private static final @Nullable String NOTIFY_SOCKET = System.getenv("NOTIFY_SOCKET");
   private static final long AUDIT_FLUSH_MILLIS_MAX = 1000;
+  private static final long SEARCH_INTERVAL_MILLIS = 500;
 
+  /** Stops a member without data that has found the cluster to which it belongs. */
+  static final class ClusterFoundException extends RuntimeException {
+    final MemberIdentity identity;
+
+    ClusterFoundException(MemberIdentity identity) {
+      this.identity = identity;
+    }
+  }
+
+  private final ExistingCluster peers;
   private final Flags flags;
   private final ServerLog log;
   private volatile @Nullable CommandObserver observer;
 
-  ServerProcess(Flags flags, ServerLog log) {
+  ServerProcess(Flags flags, ServerLog log, ExistingCluster peers) {
+    this.peers = peers;
     this.flags = flags;
     this.log = log;
   }
@@ -34,6 +48,9 @@ final class ServerProcess implements Server.Lifecycle {
     EtcdIds ids = new EtcdIds(server.member().identity().clusterId(), server.member().aliases());
     describe(server.member(), ids);
     Thread warmUp = Thread.ofPlatform().daemon().name("balsa-warm-up").start(server::warmUp);
+    if (flags.isOn(Flag.REJOIN)) {
+      searchForCluster(server.member().raftNode());
+    }
     if (server.awaitReady()) {
       warmUp.join();
       if (server.member().raftNode().status().members().configuration().members().size() > 1) {
@@ -47,6 +64,28 @@ final class ServerProcess implements Server.Lifecycle {
       log.announce(READY);
       notifySystemd();
     }
+  }
+
+  /**
+   * Queries the peers for as long as the member is waiting to form a new cluster. They may have
+   * been down when it started, and if their cluster was restored or recovered, their handshakes
+   * take this member for one of another cluster.
+   */
+  private void searchForCluster(RaftNode node) throws InterruptedException {
+    while (isForming(node)) {
+      Thread.sleep(SEARCH_INTERVAL_MILLIS);
+      MemberIdentity former = peers.formerIdentity();
+      if (former != null && isForming(node)) {
+        throw new ClusterFoundException(former);
+      }
+    }
+  }
+
+  private static boolean isForming(RaftNode node) {
+    NodeStatus status = node.status();
+    return status.phase() == NodeStatus.Phase.RUNNING
+        && status.lastIndex() == 0
+        && !status.members().configuration().isNone();
   }
 
   private void describe(EmbeddedMember member, EtcdIds ids) {

@@ -18,6 +18,8 @@ import dev.balsa.etcd.rpc.MoveLeaderRequest;
 import dev.balsa.etcd.rpc.SnapshotRequest;
 import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
+import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.server.ServerConfig;
 import dev.balsa.server.rpc.EtcdIds;
 import dev.balsa.testing.Await;
@@ -123,6 +125,78 @@ class EtcdClusterTest {
   }
 
   @Test
+  void wipedMemberOfRestoredClusterDoesNotStartAnother() throws Exception {
+    a.start().ready();
+    a.close();
+    String backup = directory.resolve("backup").toString();
+    assertThat(Run.of("backup", "--data-dir=" + a.directory, backup).code()).isZero();
+    String two = initialCluster(b, c);
+    assertThat(Run.of("restore", backup, "--data-dir=" + b.directory, "--name=m1", two).code())
+        .isZero();
+    assertThat(Run.of("restore", backup, "--data-dir=" + c.directory, "--name=m2", two).code())
+        .isZero();
+    b.start(two);
+    c.start(two).ready();
+    b.ready();
+    c.close();
+    assertThatThrownBy(() -> c.start(two, "--data-dir=" + directory.resolve("empty")))
+        .hasMessageContaining("already been bootstrapped");
+  }
+
+  @Test
+  void waitingReplacementIsNeitherRecoveredNorBackedUp() throws Exception {
+    String all = initialCluster(a, b, c);
+    a.start(all).close();
+    Path lost = DataDirectory.setAside(a.directory.resolve("member"));
+    a.start(all, "--rejoin").close();
+    assertThatThrownBy(() -> a.start("--force-new-cluster")).hasMessageContaining("has no data");
+    assertThat(lost).isNotEmptyDirectory();
+    Run backup =
+        Run.of("backup", "--data-dir=" + a.directory, directory.resolve("backup").toString());
+    assertThat(backup.err()).contains("has no data");
+  }
+
+  @Test
+  void addedMemberIsToldHowToReplaceItsData() throws Exception {
+    a.start().ready();
+    a.add(b.peerUrl(), true);
+    b.start(EXISTING, initialCluster(a, b)).ready();
+    b.close();
+    Await.until(
+        "the leader knows the name",
+        () -> a.members().stream().noneMatch(each -> each.getName().isEmpty()));
+    String empty = "--data-dir=" + directory.resolve("empty");
+    assertThatThrownBy(() -> b.start(EXISTING, initialCluster(a, b), "--rejoin", empty))
+        .hasMessageContaining("etcdctl member remove")
+        .hasMessageNotContaining("--rejoin");
+  }
+
+  @Test
+  void memberThatWaitsForAnotherNewVoterIsNotReady() throws Exception {
+    a.start().ready();
+    long absent = a.add(c.peerUrl(), false).getID();
+    a.add(b.peerUrl(), false);
+    b.start(EXISTING, initialCluster(a, b, c));
+    Await.until(
+        "it has caught up", () -> b.http("GET /readyz/linearizable_read").contains(" 200 "));
+    assertThat(b.http("GET /readyz")).contains(" 503 ");
+    remove(a, absent);
+    b.ready();
+    assertThat(b.http("GET /readyz")).contains(" 200 ");
+  }
+
+  @Test
+  void learnerCannotBePromotedUntilAddedVoterHasStarted() throws Exception {
+    a.start().ready();
+    long learner = a.add(b.peerUrl(), true).getID();
+    b.start(EXISTING, initialCluster(a, b)).ready();
+    a.add(c.peerUrl(), false);
+    assertThatThrownBy(() -> promote(a, learner))
+        .hasMessageEndingWith("not enough started members");
+    assertThat(a.members()).anyMatch(Member::getIsLearner);
+  }
+
+  @Test
   void promotionOfDeadLearnerDoesNotBlockItsRemoval() throws Exception {
     a.start().ready();
     long learner = a.add(b.peerUrl(), true).getID();
@@ -219,7 +293,10 @@ class EtcdClusterTest {
     assertThat(rejoining.cluster().part().aliases()).containsExactly(a.id(), b.id(), derivedId(c));
     long clusterId = a.status().getHeader().getClusterId();
     assertThat(rejoining.cluster().clusterId())
-        .isEqualTo(InitialCluster.parse(all.split("=", 2)[1]).clusterId("etcd-cluster"));
+        .isEqualTo(
+            MemberConfig.id(
+                InitialCluster.clusterName(
+                    InitialCluster.parse(all.split("=", 2)[1]).etcdIds("etcd-cluster"))));
     assertThat(rejoining.cluster().part().joins()).isTrue();
 
     a.close();

@@ -31,8 +31,8 @@ public final class ReplicaReplacement {
    * sent a message.
    *
    * A change whose new voters are still catching up can be superseded by one that includes it. Join
-   * requests that arrive in that phase are merged into the change, so a member that fails again
-   * does not block the others until the change times out. Later phases complete automatically. Join
+   * requests that arrive in that phase are merged into the change, so a member that loses its data again
+   * supersedes its own earlier replacement. Later phases complete automatically. Join
    * requests are repeated, so they need not be stored.
    */
 

@@ -88,7 +88,7 @@ public record LogBackup(
    * @param destination the target directory, which must be empty or not exist
    * @param highestLevel the highest cluster level that the build supports
    * @throws UnsupportedFormatException if the build cannot read the data directory
-   * @throws IllegalArgumentException if the target is not empty or the data directory has no log
+   * @throws IllegalArgumentException if the target is not empty or the data member has no data
    * @throws CorruptLogException if the member's data is corrupt
    * @throws IOException if an I/O error occurs; no partial backup is left behind
    */
@@ -102,6 +102,10 @@ public record LogBackup(
     }
     try (StagedDirectory staged = new StagedDirectory(destination)) {
       LogScanner.Verdict copied = copy(directory, staged.path());
+      if (copied.lastIndex() == 0) {
+        throw new IllegalArgumentException(
+            "the member in " + directory + " has no data yet; back up another member");
+      }
       List<String> voters = DirectorySummary.voterAddresses(directory, staged.path(), highestLevel);
       int level = level(LogScanner.of(staged.path()), copied);
       // The level may have been raised during the copy.

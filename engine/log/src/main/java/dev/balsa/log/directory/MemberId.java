@@ -47,6 +47,11 @@ public final class MemberId {
     return id >>> 47 == 1;
   }
 
+  /** Returns whether a member can have a {@link #successor}. */
+  public static boolean isReplaceable(long id) {
+    return number(id) <= NUMBER_MAX;
+  }
+
   /** Returns the configured member number for an ID. */
   public static long number(long id) {
     return isSuccessor(id) ? id & NUMBER_MAX : id;

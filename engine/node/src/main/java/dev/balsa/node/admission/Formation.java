@@ -170,7 +170,8 @@ final class Formation {
         Admission.hex(bootstrapId),
         Admission.hex(there),
         "they were bootstrapped with different members, or one was restored or "
-            + "recovered. Choose the cluster to keep, empty the data directories of the "
+            + "recovered, or they were restored with different data or options. "
+            + "Choose the cluster to keep, empty the data directories of the "
             + "other, and add its members with 'balsa member add'");
   }
 }

@@ -284,7 +284,7 @@ final class Diagnosis {
       List<Long> joining = members.next().stream().filter(id -> !members.votes(id)).toList();
       lines.add(
           "A membership change is in progress: "
-              + joining
+              + joining.stream().map(MemberId::text).toList()
               + " must catch up before the voters change. To "
               + "cancel the change, use 'balsa member remove'.");
       if (status.role() == RoleName.LEADER) {

@@ -14,6 +14,7 @@ import dev.balsa.etcd.rpc.MemberRemoveResponse;
 import dev.balsa.etcd.rpc.MemberUpdateRequest;
 import dev.balsa.etcd.rpc.MemberUpdateResponse;
 import dev.balsa.kv.requests.MemberAttributes;
+import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.node.MembershipView;
 import dev.balsa.server.cluster.ClusterChange.Kind;
@@ -185,10 +186,12 @@ public final class ClusterService {
   }
 
   private Member describe(Configuration configuration, long id) {
+    // Until a replacement votes, the list also has the voter that it replaces.
+    boolean isLearner =
+        configuration.learners().contains(id)
+            || (MemberId.isSuccessor(id) && !configuration.votes(id));
     Member.Builder described =
-        Member.newBuilder()
-            .setID(member.ids().toEtcd(id))
-            .setIsLearner(configuration.learners().contains(id));
+        Member.newBuilder().setID(member.ids().toEtcd(id)).setIsLearner(isLearner);
     String address = configuration.address(id);
     MemberAttributes attributes = member.store().view().members().get(id);
     if (attributes != null) {

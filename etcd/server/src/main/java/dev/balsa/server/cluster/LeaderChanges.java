@@ -100,18 +100,19 @@ final class LeaderChanges {
     if (error != null) {
       return new ChangeOutcome.Rejected(error);
     }
-    if (change.kind() == ClusterChange.Kind.PROMOTE
-        && !await(() -> hasCaughtUp(change.id(), status.commitIndex()), WAIT_MILLIS)) {
-      return new ChangeOutcome.Rejected(ClusterChange.LEARNER_NOT_READY);
-    }
-    if (change.kind() == ClusterChange.Kind.REMOVE
-        && members.configuration().isStaging()
-        && members.configuration().votes(change.id())) {
-      // The voter could leave only together with the arrival of the new ones, which may never
-      // start.
+    boolean changesVoters =
+        change.kind() == ClusterChange.Kind.PROMOTE
+            || (change.kind() == ClusterChange.Kind.REMOVE
+                && members.configuration().votes(change.id()));
+    if (changesVoters && members.configuration().isStaging()) {
+      // The change would have to wait for the added voters, which may never start.
       return await(() -> !node.status().members().configuration().isStaging(), WAIT_MILLIS)
           ? new ChangeOutcome.Retry()
           : new ChangeOutcome.Rejected(ClusterChange.NOT_ENOUGH_STARTED);
+    }
+    if (change.kind() == ClusterChange.Kind.PROMOTE
+        && !await(() -> hasCaughtUp(change.id(), status.commitIndex()), WAIT_MILLIS)) {
+      return new ChangeOutcome.Rejected(ClusterChange.LEARNER_NOT_READY);
     }
     if (change.kind() == ClusterChange.Kind.REMOVE && change.id() == status.member()) {
       // A leader that removed itself would stop before it could respond.

@@ -149,9 +149,10 @@ public final class HealthService {
       case SERIALIZABLE_READ ->
           failsIf(status.phase() != NodeStatus.Phase.RUNNING, "this member has stopped");
       case LINEARIZABLE_READ -> linearizableRead("no quorum, or this member is lagging: ");
+      // A future voter counts as a learner, or a rolling restart could continue without its vote.
       case NON_LEARNER ->
           failsIf(
-              status.members().configuration().learners().contains(status.member()),
+              !status.members().configuration().votes(status.member()),
               "not supported for learner");
       case DISK_SPACE -> failsIf(status.diskFull(), "the disk is full");
     };

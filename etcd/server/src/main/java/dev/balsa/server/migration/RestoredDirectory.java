@@ -30,16 +30,12 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * The membership in a data directory that {@code etcdutl snapshot restore} has created.
  *
- * @param clusterId etcd's cluster ID, which depends on the token and the peer URLs
  * @param name the name of the member that the directory belongs to
  * @param peerUrls the peer URLs of all members, by name
  * @param memberIds etcd's IDs of all members, in name order
  */
 public record RestoredDirectory(
-    long clusterId,
-    String name,
-    SortedMap<String, List<MemberUrl>> peerUrls,
-    List<Long> memberIds) {
+    String name, SortedMap<String, List<MemberUrl>> peerUrls, List<Long> memberIds) {
   private static final String FIRST_SEGMENT = "0000000000000000-0000000000000000.wal";
 
   /** Exceeds the size of the records that etcdutl writes. */
@@ -111,7 +107,7 @@ public record RestoredDirectory(
     boolean isApplied =
         Objects.equals(EtcdSchema.number(entries), meta.get(EtcdSchema.APPLIED_INDEX));
     return own != null && isApplied && urls.size() == entries
-        ? new RestoredDirectory(number(metadata, 2), own, urls, List.copyOf(ids.values()))
+        ? new RestoredDirectory(own, urls, List.copyOf(ids.values()))
         : null;
   }
 

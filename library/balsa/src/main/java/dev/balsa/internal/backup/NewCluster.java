@@ -22,6 +22,7 @@ import dev.balsa.log.backup.NewMember;
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.DirectorySummary;
+import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.node.driver.SnapshotContent;
@@ -71,7 +72,23 @@ public final class NewCluster {
    * @param formerName the name of the cluster that the directory belongs to
    * @param data the contents of the directory
    */
-  public record Survivor(String formerName, DirectorySummary data) implements Source {}
+  public record Survivor(String formerName, DirectorySummary data) implements Source {
+    /**
+     * Checks that there is something to recover.
+     *
+     * @throws IllegalArgumentException if the member is still waiting to join its cluster
+     */
+    public Survivor {
+      if (data.members().isNone()) {
+        throw new IllegalArgumentException(
+            "member "
+                + MemberId.number(data.identity().memberId())
+                + " has not joined its cluster, so it has no data; if it was rejoining, its"
+                + " previous files are in the subdirectory lost-N. Recover another member, or"
+                + " restore a backup");
+      }
+    }
+  }
 
   private NewCluster() {}
 

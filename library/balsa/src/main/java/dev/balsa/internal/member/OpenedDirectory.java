@@ -10,6 +10,7 @@ import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.BalsaStartException.Kind;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.segments.SegmentedLog;
 import java.io.IOException;
@@ -43,6 +44,14 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
           || cluster.members().size() == 1
           || !isDataLoss(lost)) {
         throw lost;
+      }
+      if (!MemberId.isReplaceable(member)) {
+        throw new BalsaStartException(
+            lost.kind(),
+            lost.getMessage()
+                + " This member cannot rejoin automatically: remove it from the cluster, delete its data,"
+                + " and add a new member.",
+            lost);
       }
       String text =
           lost.getMessage()
