@@ -109,7 +109,7 @@ class ExplorerMutantsTest {
       delimiter = '|',
       textBlock =
           """
-          M01 | disconnects | a vote is sent before it is durable | timeout 1
+          M01 | election | a vote is sent before it is durable | timeout 1; stall disk 1; timeout 2; sync disk 1
           R2b | two-candidates | a vote is changed | release RequestVote 1->2 isolating [1]; restart 2
           M09 | election | a leader lacks the durable votes | timeout 1; stall disk 2; \
             timeout 1 isolating [1, 2]; sync disk 2
