@@ -29,7 +29,9 @@ class DirectoryGoneTest {
     DELETED {
       @Override
       void of(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
+        // A member with tables creates files in the background, so it must lose the path first.
+        RENAMED.of(directory);
+        try (Stream<Path> files = Files.walk(directory.resolveSibling("elsewhere"))) {
           for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
             Files.delete(file);
           }
@@ -87,13 +89,27 @@ class DirectoryGoneTest {
     try (EmbeddedMember member = cluster.start(1)) {
       member.value("x", Integer.class).set(1);
       loss.of(directory);
-      assertThatThrownBy(() -> Await.result(member.terminated()))
-          .cause()
-          .isInstanceOfSatisfying(
-              BalsaStartException.class,
-              e -> assertThat(e.kind()).isEqualTo(Kind.DIRECTORY_MISSING))
-          .hasMessageContaining("The data directory of member 1 is missing");
+      assertStopsBecauseDirectoryIsMissing(member);
     }
+  }
+
+  @Test
+  void failureToCreateAFileIsAttributedToTheDirectory() throws Exception {
+    Path directory = temp.resolve("data");
+    try (EmbeddedMember member = Clusters.of(1).directory(directory).start(1)) {
+      member.value("x", Integer.class).set(1);
+      Loss.RENAMED.of(directory);
+      var unused = member.raftNode().takeSnapshot();
+      assertStopsBecauseDirectoryIsMissing(member);
+    }
+  }
+
+  private static void assertStopsBecauseDirectoryIsMissing(EmbeddedMember member) {
+    assertThatThrownBy(() -> Await.result(member.terminated()))
+        .cause()
+        .isInstanceOfSatisfying(
+            BalsaStartException.class, e -> assertThat(e.kind()).isEqualTo(Kind.DIRECTORY_MISSING))
+        .hasMessageContaining("The data directory of member 1 is missing");
   }
 
   @Test

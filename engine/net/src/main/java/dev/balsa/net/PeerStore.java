@@ -71,8 +71,11 @@ public final class PeerStore implements NetListener, AutoCloseable {
     return fenced.copy();
   }
 
-  /** Writes to deleted files are lost, and must not be acknowledged. */
-  private void checkInPlace() {
+  /**
+   * Completes {@link #fenced} if the directory has disappeared, because writes to deleted files are
+   * lost and must not be acknowledged. This store calls it every second. Blocks on disk I/O.
+   */
+  public synchronized void checkInPlace() {
     if (!fenced.isDone() && !directory.isInPlace()) {
       String text =
           "The data directory of member "

@@ -176,6 +176,10 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
                     (nothing, failure) -> {
                       recipes.stop();
                       backend.stop();
+                      if (failure != null) {
+                        // Creating a file may fail before the periodic check notices the cause.
+                        member.checkDirectory();
+                      }
                       if (fenced.isDone()) {
                         return; // the callback above reports the cause, and may not have run yet
                       }

@@ -170,6 +170,11 @@ public record MemberAssembly(
   }
 
   @Override
+  public void checkDirectory() {
+    peerStore.checkInPlace();
+  }
+
+  @Override
   public void entriesLost(EntriesLostException lost) {
     peerStore.entriesLost(lost);
   }

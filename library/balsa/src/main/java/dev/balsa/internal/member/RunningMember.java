@@ -42,6 +42,9 @@ public interface RunningMember extends AutoCloseable {
    */
   CompletableFuture<@Nullable Void> fenced();
 
+  /** Completes {@link #fenced} before returning if the data directory has disappeared. */
+  default void checkDirectory() {}
+
   /** Fences the data directory: the member has lost entries that it had acknowledged. */
   void entriesLost(EntriesLostException lost);
 
