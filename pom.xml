@@ -625,32 +625,6 @@
       </properties>
     </profile>
 
-    <!-- -Dbalsa.tables keeps the stores of the tests in tables, also in child processes. See TinyTables. -->
-    <profile>
-      <id>tables</id>
-      <activation>
-        <property>
-          <name>balsa.tables</name>
-        </property>
-      </activation>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-surefire-plugin</artifactId>
-              <configuration>
-                <environmentVariables>
-                  <BALSA_STORE_MEMORY_BYTES>0</BALSA_STORE_MEMORY_BYTES>
-                  <BALSA_STORE_CACHE_BYTES>16KiB</BALSA_STORE_CACHE_BYTES>
-                  <BALSA_SNAPSHOT_EVERY>4KiB</BALSA_SNAPSHOT_EVERY>
-                </environmentVariables>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-    </profile>
-
     <!-- Records coverage of all modules in one file, from which .ci/run writes the report. -->
     <profile>
       <id>coverage</id>

@@ -172,6 +172,25 @@
   </build>
 
   <profiles>
+    <!-- The tests reuse the server's fixtures, which the launcher does not build. -->
+    <profile>
+      <id>fixtures</id>
+      <activation>
+        <property>
+          <name>!launcher</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.balsa</groupId>
+          <artifactId>balsa-server</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+
     <!-- The launcher always builds into an empty directory, so it does not need this plug-in. -->
     <profile>
       <id>launcher</id>

@@ -66,7 +66,7 @@
   </dependencies>
 
   <profiles>
-    <!-- The fuzz targets reuse this module's fixtures. -->
+    <!-- The fuzz targets and the tests of the command line reuse this module's fixtures. -->
     <profile>
       <id>fixtures</id>
       <activation>

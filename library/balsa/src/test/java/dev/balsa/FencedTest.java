@@ -8,6 +8,7 @@ import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.BalsaStartException.Kind;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
@@ -76,7 +77,9 @@ class FencedTest {
    */
   @Test
   void copyFromCurrentRunIsAlsoFenced() throws Exception {
-    MemberConfig cluster = Clusters.of(3).observing(new StableLeader());
+    // The directory of a running member can be copied only while no table is being written.
+    MemberSettings inMemory = Clusters.SETTINGS.with(MemberSettings.DEFAULT.memory());
+    MemberConfig cluster = Clusters.of(3).settings(inMemory).observing(new StableLeader());
     Path copy = directory.resolve("copy");
     List<EmbeddedMember> members = new ArrayList<>();
     try {

@@ -2,6 +2,7 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
@@ -9,6 +10,7 @@ import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.node.Build;
 import dev.balsa.node.RequestException;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.TestConfiguration;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,12 +34,21 @@ public final class ThreeMembers implements AutoCloseable {
   /** Starts three members, applying the same configuration changes to each. */
   public static ThreeMembers start(Path root, UnaryOperator<MemberConfig> changes)
       throws Exception {
-    ThreeMembers members =
-        new ThreeMembers(root, changes.apply(Clusters.of(3).observing(new StableLeader())));
+    MemberConfig base = Clusters.of(3).observing(new StableLeader());
+    if (TestConfiguration.CURRENT.upgraded()) {
+      base = base.build(new Build(Build.current().version(), ClusterLevel.TEST));
+    }
+    ThreeMembers members = new ThreeMembers(root, changes.apply(base));
     for (int member = 1; member <= 3; member++) {
       members.start(member);
     }
     assertThat(members.get(1).waitUntilReady(Await.TIMEOUT)).isTrue();
+    if (members.cluster.part().build().supports(ClusterLevel.TEST)) {
+      Await.until(
+          "all members are connected",
+          () -> members.all().stream().allMatch(each -> each.status().versions().size() == 3));
+      assertThat(members.get(1).upgrade()).isEqualTo(ClusterLevel.TEST);
+    }
     return members;
   }
 

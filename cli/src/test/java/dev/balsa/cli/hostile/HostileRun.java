@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * is replaced. Not thread-safe.
  *
  * {@snippet :
- * try (HostileRun run = new HostileRun(3, command, directory, 4L << 30)) {
+ * try (HostileRun run = new HostileRun(3, command, LocalCluster::startAll, directory, 4L << 30)) {
  *   run.attack(Attack.parse("all"), Duration.ofSeconds(3), result -> print(result.violations()));
  * }
  * }
@@ -47,10 +47,17 @@ public final class HostileRun implements AutoCloseable {
   private static final InetAddress SHARED_ADDRESS = InetAddress.ofLiteral("127.0.0.1");
   private static final InetAddress OWN_ADDRESS = InetAddress.ofLiteral("127.0.0.2");
 
+  /** Starts the members of a new cluster. */
+  @FunctionalInterface
+  public interface Starter {
+    void start(LocalCluster cluster) throws IOException, InterruptedException;
+  }
+
   private record Round(Attack attack, Duration time, Duration extension) {}
 
   private final int size;
   private final MemberCommand command;
+  private final Starter starter;
   private final Path directory;
   private final long residentBytesMax;
   private final int ttlSeconds;
@@ -67,8 +74,9 @@ public final class HostileRun implements AutoCloseable {
    * @param residentBytesMax a member that uses more memory is killed, to protect the machine; this
    *     works only on Linux
    */
-  public HostileRun(int size, MemberCommand command, Path directory, long residentBytesMax) {
-    this(size, command, directory, residentBytesMax, TTL_SECONDS);
+  public HostileRun(
+      int size, MemberCommand command, Starter starter, Path directory, long residentBytesMax) {
+    this(size, command, starter, directory, residentBytesMax, TTL_SECONDS);
   }
 
   /**
@@ -76,9 +84,15 @@ public final class HostileRun implements AutoCloseable {
    * that stalls for longer than the TTL fails the run.
    */
   public HostileRun(
-      int size, MemberCommand command, Path directory, long residentBytesMax, int ttlSeconds) {
+      int size,
+      MemberCommand command,
+      Starter starter,
+      Path directory,
+      long residentBytesMax,
+      int ttlSeconds) {
     this.size = size;
     this.command = command;
+    this.starter = starter;
     this.directory = directory;
     this.residentBytesMax = residentBytesMax;
     this.ttlSeconds = ttlSeconds;
@@ -130,7 +144,8 @@ public final class HostileRun implements AutoCloseable {
     for (Round round : rounds) {
       if (current == null) {
         acknowledged.clear();
-        current = LocalCluster.start(size, command, directory.resolve("cluster" + ++clusters));
+        current = LocalCluster.create(size, command, directory.resolve("cluster" + ++clusters));
+        starter.start(current);
       }
       results.add(run(current, round, results.size() == rounds.size() - 1));
       listener.accept(results.getLast());

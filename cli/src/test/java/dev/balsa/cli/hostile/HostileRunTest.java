@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.cli.Main;
 import dev.balsa.cli.SmallestServer;
 import dev.balsa.faults.Launch;
+import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.MemberCommand;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Prerequisites;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The system tier attacks one member briefly, and the campaign runs all attacks on three. */
+/** The system tier attacks one aged member briefly, and the campaign runs all attacks on three. */
 @SystemTest
 class HostileRunTest {
   /** etcd has no memory limit, and some attacks would make it use all that the machine has. */
@@ -41,7 +42,8 @@ class HostileRunTest {
 
     List<AttackResult> results =
         run(
-            MemberCommand.etcd(program),
+            SmallestServer.command(),
+            SmallestServer::startRestored,
             "unread-ranges,trailing-data,streams,unread-watchers,large-writes,expensive-writes");
 
     assertThat(results)
@@ -61,7 +63,12 @@ class HostileRunTest {
 
     List<AttackResult> results;
     try (var run =
-        new HostileRun(3, SmallestServer.command(), directory.resolve("balsa"), Long.MAX_VALUE)) {
+        new HostileRun(
+            3,
+            SmallestServer.command(SmallestServer.SMALL_QUOTA),
+            SmallestServer::startRestored,
+            directory.resolve("balsa"),
+            Long.MAX_VALUE)) {
       results =
           run.attack(
               attacks, time, each -> System.out.println(AttackReport.progress("Balsa", each)));
@@ -70,7 +77,12 @@ class HostileRunTest {
     if (etcd != null) {
       MemberCommand command = MemberCommand.etcd(List.of(etcd.toString()));
       try (var run =
-          new HostileRun(3, command, directory.resolve("etcd"), ETCD_RESIDENT_BYTES_MAX)) {
+          new HostileRun(
+              3,
+              command,
+              LocalCluster::startAll,
+              directory.resolve("etcd"),
+              ETCD_RESIDENT_BYTES_MAX)) {
         run.repeat(results, each -> System.out.println(AttackReport.progress("etcd", each)))
             .forEach(each -> reference.put(each.attack(), each));
       }
@@ -95,15 +107,16 @@ class HostileRunTest {
                     .replaceAll(
                         word -> word.startsWith("--data-dir") ? word + UUID.randomUUID() : word));
 
-    assertThat(AttackReport.text(run(forgetful, "unread-acks"), Map.of()))
+    assertThat(AttackReport.text(run(forgetful, LocalCluster::startAll, "unread-acks"), Map.of()))
         .containsPattern("FAILED unread-acks +\\d+")
         .containsPattern("member 1 lost \\d+ acknowledged writes");
   }
 
-  private List<AttackResult> run(MemberCommand command, String attacks)
+  private List<AttackResult> run(MemberCommand command, HostileRun.Starter starter, String attacks)
       throws IOException, InterruptedException {
     int ttlSeconds = (int) Await.TIMEOUT.toSeconds();
-    try (HostileRun run = new HostileRun(1, command, directory, Long.MAX_VALUE, ttlSeconds)) {
+    try (HostileRun run =
+        new HostileRun(1, command, starter, directory, Long.MAX_VALUE, ttlSeconds)) {
       return run.attack(Attack.parse(attacks), Duration.ofSeconds(1), _ -> {});
     }
   }

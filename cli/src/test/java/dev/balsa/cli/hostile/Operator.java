@@ -22,6 +22,7 @@ import dev.balsa.etcd.rpc.LeaseStatus;
 import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.faults.LocalMember;
 import dev.balsa.faults.workload.Requests;
+import dev.balsa.server.AgedCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -84,6 +85,7 @@ final class Operator implements AutoCloseable {
       delete(SMALL);
     }
     compact(revision());
+    AgedCluster.writeHistory(client);
     if (attack.has(Trait.AUTHENTICATION)) {
       auth("UserAdd", AuthUserAddRequest.newBuilder().setName(USER).setPassword(PASSWORD));
       auth("RoleAdd", AuthRoleAddRequest.newBuilder().setName(USER));

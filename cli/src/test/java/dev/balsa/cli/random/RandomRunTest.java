@@ -7,7 +7,8 @@ import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.history.CheckResult;
 import dev.balsa.faults.run.Fault;
 import dev.balsa.faults.run.FaultRun;
-import dev.balsa.testing.Sources;
+import dev.balsa.server.AgedCluster;
+import dev.balsa.testing.Seeds;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,9 +19,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the {@link RandomWorkload} under faults. Filling the store takes too long for the system
- * tier, so only {@code .ci/acceptance} and the campaign run it. docs/internals/faults.md describes
- * the system properties.
+ * Runs the {@link RandomWorkload} on an {@link AgedCluster} under faults. Filling the store takes
+ * too long for the system tier, so only {@code .ci/acceptance} and the campaign run it.
+ * docs/internals/faults.md describes the system properties.
  */
 @SystemTest
 @EnabledIfSystemProperty(named = "balsa.effort", matches = "long")
@@ -30,7 +31,7 @@ class RandomRunTest {
   @Test
   void noLegalRequestStopsAMember(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
       throws Exception {
-    long seed = Long.getLong("balsa.faults.seed", Sources.checksum());
+    long seed = Seeds.FIRST;
     Duration time = Duration.ofSeconds(Long.getLong("balsa.faults.seconds", 90));
     String faults =
         System.getProperty("balsa.faults.kinds", "kill,kill-all,pause,partition,cut-link");
@@ -38,7 +39,10 @@ class RandomRunTest {
 
     RandomWorkload workload = new RandomWorkload(System.out::println);
     try (LocalCluster cluster =
-        LocalCluster.createWithProxies(MEMBERS, SmallestServer.command(), directory)) {
+        LocalCluster.createWithProxies(
+            MEMBERS, SmallestServer.command(SmallestServer.SMALL_QUOTA), directory)) {
+      SmallestServer.startRestored(cluster);
+      AgedCluster.writeHistory(cluster.client(cluster.awaitLeader()));
       FaultRun run =
           new FaultRun(cluster, seed)
               .workloads(workload)

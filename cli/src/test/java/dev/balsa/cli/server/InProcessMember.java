@@ -80,6 +80,9 @@ public final class InProcessMember {
     }
     MemberSettings member =
         config.cluster().memberSettings().with(SETTINGS.consensus()).with(SETTINGS.node());
+    if (TinyTables.ENABLED) {
+      member = member.with(SETTINGS.memory());
+    }
     return Server.start(
         new ServerConfig(
             config.cluster().settings(member).build(build),

@@ -10,6 +10,7 @@ import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.MemberCommand;
 import dev.balsa.faults.workload.Requests;
 import dev.balsa.testing.SystemTest;
+import dev.balsa.testing.TestConfiguration;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,7 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 class PartitionTest {
   @Test
   void partitionedLeaderStepsDownUntilHealed(@TempDir Path directory) throws Exception {
-    MemberCommand command = MemberCommand.etcd(Launch.java(Main.class).with("etcd"));
+    MemberCommand command =
+        MemberCommand.etcd(
+            Launch.java(Main.class).with("etcd"),
+            TestConfiguration.CURRENT.storeFlags(),
+            (_, _) -> {});
     try (LocalCluster cluster = LocalCluster.createWithProxies(2, command, directory)) {
       cluster.startAll();
       long leader = cluster.awaitLeader();

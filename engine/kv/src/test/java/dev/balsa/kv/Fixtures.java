@@ -77,6 +77,8 @@ public final class Fixtures {
 
   /** Applies requests to a store as a node would. */
   public static final class Log {
+    private static final int SPILL_INTERVAL = 500;
+
     private final TableMember member;
     public final Store store;
     private long index;
@@ -96,7 +98,10 @@ public final class Fixtures {
     }
 
     public Response apply(Command command) {
-      member.step();
+      // With tiny tables, the cost of a spill grows with the store, so long tests spill less often.
+      if (index < SPILL_INTERVAL || index % SPILL_INTERVAL == 0) {
+        member.step();
+      }
       return Commands.decodeResponse(store.apply(entry(Commands.encode(command))));
     }
 

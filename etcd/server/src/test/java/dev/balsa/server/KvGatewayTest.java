@@ -223,17 +223,18 @@ class KvGatewayTest {
     try (TestServer served = new TestServer(TestServer.ledByMember2(Kind.LOW_PRIORITY, 1, 2))) {
       assertThat(served.post(RANGE, SOME_RANGE).headers())
           .doesNotContainKey("x-balsa-applied-index");
+      long applied = served.local.node().status().appliedIndex();
       served.local.inject(Fault.APPLIER_PAUSED);
       for (int i = 0; i < 5; i++) {
         served.cluster.await(served.cluster.member(2).propose(StaleMember.put("a", "", 0)));
       }
       served.cluster.advanceUntil(
           "the member has received the commit index",
-          () -> served.local.node().status().commitIndex() == 6);
+          () -> served.local.node().status().commitIndex() == applied + 5);
       served.local.inject(Fault.ISOLATED);
       served.cluster.advance(50);
       assertThat(served.post(RANGE, LOCAL_RANGE).headers())
-          .containsEntry("x-balsa-applied-index", "1")
+          .containsEntry("x-balsa-applied-index", Long.toString(applied))
           .containsEntry("x-balsa-commit-lag", "5")
           .containsEntry("x-balsa-age-millis", "50");
       String txn = "{\"success\":[{\"request_range\":{\"key\":\"YQ==\",\"serializable\":true}}]}";
@@ -259,14 +260,19 @@ class KvGatewayTest {
   void servesEtcdAndBalsaStatus() {
     try (TestServer served = new TestServer()) {
       served.post(PUT, SOME_PUT);
+      long applied = served.local.node().status().appliedIndex();
       served.local.inject(Fault.APPLIER_PAUSED);
       served.local.propose(StaleMember.put("a", "", 0));
       assertThat(served.post("/v3/maintenance/status", "{}").body())
           .isEqualTo(
               "{\"header\":{\"cluster_id\":\"18446744073709551614\",\"member_id\":\"1\","
                   + "\"revision\":\"2\",\"raft_term\":\"3\"},\"version\":\"3.7.4\","
-                  + "\"dbSize\":\"202\",\"leader\":\"1\",\"raftIndex\":\"5\",\"raftTerm\":\"3\","
-                  + "\"raftAppliedIndex\":\"4\",\"dbSizeInUse\":\"202\","
+                  + "\"dbSize\":\"202\",\"leader\":\"1\",\"raftIndex\":\""
+                  + (applied + 1)
+                  + "\",\"raftTerm\":\"3\","
+                  + "\"raftAppliedIndex\":\""
+                  + applied
+                  + "\",\"dbSizeInUse\":\"202\","
                   + "\"storageVersion\":\"3.7.0\",\"dbSizeQuota\":\"8589934592\","
                   + "\"downgradeInfo\":{}}");
       served.local.heal();

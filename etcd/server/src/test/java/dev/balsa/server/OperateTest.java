@@ -44,7 +44,8 @@ class OperateTest {
           .contains("balsa_term 3\n", "balsa_up 1\n", "balsa_elections_total 3\n")
           .contains("balsa_peer_connected{peer=\"2\"} 0\n")
           .contains("balsa_build_info{version=\"" + Build.current().version() + "\"} 1\n")
-          .contains("balsa_cluster_level 1\n", "balsa_highest_level 1\n")
+          .contains("balsa_cluster_level " + TestSettings.BUILD.highestLevel() + "\n")
+          .contains("balsa_highest_level " + TestSettings.BUILD.highestLevel() + "\n")
           .contains("balsa_clients 1\n", "balsa_client_requests_total 0\n");
     }
   }

@@ -6,7 +6,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.stepped.ProposalGate;
-import dev.balsa.testing.Sources;
+import dev.balsa.testing.Seeds;
 import dev.balsa.testing.SystemTest;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -136,7 +136,7 @@ class OutcomeTest {
   @Test
   @SystemTest
   void writeReportedAsNotDoneIsNeverApplied() throws InterruptedException {
-    long seed = Sources.checksum();
+    long seed = Seeds.FIRST;
     System.out.println("seed " + seed);
     ServerSettings busy = TestServer.responseTimeout(20);
     Queue<String> notDone = new ConcurrentLinkedQueue<>();

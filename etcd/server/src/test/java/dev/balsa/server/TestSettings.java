@@ -1,12 +1,15 @@
 package dev.balsa.server;
 
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.etcd.client.ClientSettings;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.internal.member.StoreMemory;
+import dev.balsa.node.Build;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServiceSettings;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.TestConfiguration;
 import dev.balsa.testing.TinyTables;
 
 /** Settings whose timeouts do not expire during a test, unless the test is about them. */
@@ -43,6 +46,12 @@ public final class TestSettings {
                   : MemberSettings.DEFAULT.memory())
           .with(MemberSettings.DEFAULT.consensus().withTimes(60_000, 80))
           .with(MemberSettings.DEFAULT.node().withTimeouts(LONG_MILLIS, LONG_MILLIS));
+
+  /** The build of the members. The fixtures run their clusters at its highest level. */
+  public static final Build BUILD =
+      TestConfiguration.CURRENT.upgraded()
+          ? new Build(Build.current().version(), ClusterLevel.TEST)
+          : Build.current();
 
   private TestSettings() {}
 

@@ -25,7 +25,7 @@ import dev.balsa.lab.process.LabNodes;
 import dev.balsa.lab.script.Poll;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Effort;
-import dev.balsa.testing.Sources;
+import dev.balsa.testing.Seeds;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -65,7 +65,7 @@ class LabFaultsTest {
       History history;
       try (MirrorReader reader = new MirrorReader(layout)) {
         history =
-            new FaultRun(cluster, Long.getLong("balsa.faults.seed", Sources.checksum()))
+            new FaultRun(cluster, Seeds.FIRST)
                 .workloads(Workload.uniqueWrites(4, 200), Workload.registers(4))
                 .faults(faults)
                 .pace(Duration.ofMillis(400), Duration.ofMillis(250))

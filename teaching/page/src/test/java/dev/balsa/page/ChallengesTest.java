@@ -8,6 +8,7 @@ import dev.balsa.page.challenge.Challenge;
 import dev.balsa.page.challenge.LinkReplay;
 import dev.balsa.page.challenge.Move;
 import dev.balsa.testing.Effort;
+import dev.balsa.testing.Seeds;
 import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.net.URL;
@@ -76,7 +77,7 @@ final class ChallengesTest {
   @ParameterizedTest
   @EnumSource(value = Challenge.class, mode = EnumSource.Mode.EXCLUDE, names = "PRE_VOTE")
   void randomMovesNeverBreakTheShippedCore(Challenge challenge) {
-    Random random = new Random(Sources.checksum());
+    Random random = new Random(Seeds.FIRST);
     List<Move.Kind> kinds = new ArrayList<>(List.of(Move.Kind.values()));
     kinds.addAll(List.of(Move.Kind.STEP, Move.Kind.STEP, Move.Kind.TIMEOUT, Move.Kind.TIMEOUT));
     for (int run = Effort.choose(5, 5, 500); run > 0; run--) {

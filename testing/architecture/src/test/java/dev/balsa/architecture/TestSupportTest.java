@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.balsa.testing.Ports;
+import dev.balsa.testing.Seeds;
+import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -23,6 +27,23 @@ final class TestSupportTest {
   @TestFactory
   List<DynamicTest> aDynamicTestRunsUnderATimeout() {
     return List.of(dynamicTest("dynamic", this::aTestRunsUnderATimeout));
+  }
+
+  @Test
+  void drawsFallOnBothSidesOfEachLimitAndCloseToIt() {
+    SplittableRandom random = new SplittableRandom(1);
+    assertThat(IntStream.generate(() -> Seeds.around(random, 10, 100)).limit(1000))
+        .contains(9, 11, 99, 101)
+        .doesNotContain(100)
+        .allMatch(number -> number >= 0 && number <= 200);
+  }
+
+  @Test
+  void checksumCoversModulesOutsideTheEngine() {
+    assertThat(Sources.checksum(List.of("library/balsa")))
+        .isNotEqualTo(Sources.checksum(List.of()))
+        .isNotEqualTo(Sources.checksum());
+    assertThat(Sources.modules()).contains("engine/core", "library/balsa", "etcd/server", "cli");
   }
 
   @Test

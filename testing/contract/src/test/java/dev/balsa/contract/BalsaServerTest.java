@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.Balsa;
 import dev.balsa.cli.Main;
+import dev.balsa.core.ClusterLevel;
+import dev.balsa.etcd.admin.UpgradeRequest;
+import dev.balsa.etcd.client.AdminRpc;
 import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.recipes.DistributedCounter;
@@ -13,7 +16,6 @@ import dev.balsa.recipes.Hold;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -36,8 +38,15 @@ class BalsaServerTest extends ContractSuite {
   private @Nullable LocalCluster servers;
 
   @Override
-  List<InetSocketAddress> start(Path directory) throws Exception {
-    LocalCluster cluster = startServers(3, Launch.java(Main.class).with("etcd"), directory);
+  List<InetSocketAddress> start() throws Exception {
+    Launch launch = Launch.java(Main.class, "-Dbalsa.testLevel=" + CONFIGURATION.upgraded());
+    LocalCluster cluster = startServers(3, launch.with("etcd"), CONFIGURATION.storeFlags());
+    if (CONFIGURATION.upgraded()) {
+      var request = UpgradeRequest.getDefaultInstance();
+      cluster.await(
+          "the level is raised",
+          () -> cluster.client(1).call(AdminRpc.UPGRADE, request).getLevel() == ClusterLevel.TEST);
+    }
     servers = cluster;
     return ports(cluster);
   }
@@ -51,12 +60,15 @@ class BalsaServerTest extends ContractSuite {
   @Order(Integer.MAX_VALUE)
   void killingLeaderFailsNoWriteAppliesEachOnceAndKeepsLocks() throws Exception {
     LocalCluster cluster = Objects.requireNonNull(servers);
+    if (CONFIGURATION.authentication()) {
+      cluster.ids().forEach(id -> cluster.client(id).login("root", PASSWORD));
+    }
     long leader = cluster.awaitLeader();
     String name = newName();
     List<Hold> holds = new ArrayList<>();
     // This client starts at the leader, so it must resend its writes at another member.
     try (Balsa ofLeader =
-        client(List.of(cluster.member(leader).clientAddress())).discoverEndpoints().connect()) {
+        configuredClient(List.of(port(cluster.member(leader)))).discoverEndpoints().connect()) {
       List<Balsa> clients = List.of(ofLeader, first(), second());
       for (Balsa client : clients) {
         holds.add(client.lock(name + holds.size()).acquire());

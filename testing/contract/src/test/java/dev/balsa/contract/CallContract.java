@@ -13,12 +13,15 @@ import dev.balsa.exception.CodecException;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RejectedException.Reason;
 import dev.balsa.exception.RequestFailedException;
+import dev.balsa.kv.StoreLimits;
 import dev.balsa.recipes.DistributedBarrier;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedValue;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.Seeds;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
@@ -55,7 +58,9 @@ interface CallContract extends Deployment {
   @Test
   default void oversizedWriteIsRejectedWithCallersStackTrace() {
     DistributedValue<byte[]> value = first().value(newName(), Codec.bytes());
-    for (int size : new int[] {1_600_000, 5_000_000}) {
+    SplittableRandom random = new SplittableRandom(Seeds.FIRST);
+    int limit = StoreLimits.DEFAULT.commandBytesMax();
+    for (int size : new int[] {Seeds.above(random, limit), 5_000_000}) {
       assertRejected(Reason.TOO_LARGE, () -> value.set(new byte[size]));
     }
     assertThatThrownBy(() -> value.set(new byte[1_600_000]))
@@ -63,8 +68,10 @@ interface CallContract extends Deployment {
     assertThat(Await.failure(value.setAsync(new byte[1_600_000])))
         .isInstanceOf(RejectedException.class);
     assertThat(value.get()).isNull();
-    value.set(new byte[1_000_000]);
-    assertThat(value.get()).hasSize(1_000_000);
+    // The key and the other fields of the request also count.
+    int allowed = Seeds.below(random, limit - 1024);
+    value.set(new byte[allowed]);
+    assertThat(value.get()).hasSize(allowed);
   }
 
   @Test

@@ -6,27 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Empty;
-import com.google.protobuf.Message;
 import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
-import dev.balsa.core.Bytes;
-import dev.balsa.etcd.auth.Permission;
-import dev.balsa.etcd.client.ClientSettings;
-import dev.balsa.etcd.client.EtcdClient;
-import dev.balsa.etcd.client.Rpc;
-import dev.balsa.etcd.rpc.AuthRoleAddRequest;
-import dev.balsa.etcd.rpc.AuthRoleGrantPermissionRequest;
-import dev.balsa.etcd.rpc.AuthUserAddRequest;
-import dev.balsa.etcd.rpc.AuthUserGrantRoleRequest;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.RejectedException.Reason;
-import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.server.ClientPort;
-import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -34,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,9 +29,9 @@ class ClientPortTest extends ContractSuite {
   private List<BalsaMember> members = List.of();
 
   @Override
-  List<InetSocketAddress> start(Path directory) {
-    members = startMembers(1, directory);
-    return List.of(openPort(members.getFirst()));
+  List<InetSocketAddress> start() {
+    members = startMembers(1);
+    return List.of(openConfiguredPort(members.getFirst()));
   }
 
   @Override
@@ -65,11 +50,11 @@ class ClientPortTest extends ContractSuite {
   }
 
   @Test
-  void userNeedsOnlyPermissionsOnItsOwnKeys(@TempDir Path directory) throws Exception {
-    InetSocketAddress port = openPort(startMembers(1, directory).getFirst());
+  void userNeedsOnlyPermissionsOnItsOwnKeys() throws Exception {
+    InetSocketAddress port = openPort(startMembers(1).getFirst());
     enableAuthentication(
         port, "/lease/", "/counter/a", "/queue/a/", "/taken/a/", "/lock/a/", "/machine/Ledger");
-    try (Balsa ann = client(List.of(port)).credentials("ann", "secret").connect()) {
+    try (Balsa ann = client(List.of(port)).credentials("ann", PASSWORD).connect()) {
       assertThat(ann.counter("a").add(1)).isEqualTo(1);
       assertRejected(Reason.PERMISSION_DENIED, () -> ann.counter("b").add(1));
       assertRejected(Reason.PERMISSION_DENIED, () -> ann.counter("b").get());
@@ -88,38 +73,10 @@ class ClientPortTest extends ContractSuite {
     }
   }
 
-  /** Adds the user ann, who may read and write the keys with the given prefixes. */
-  private static void enableAuthentication(InetSocketAddress port, String... prefixes) {
-    try (var operator =
-        new EtcdClient(port, ClientSettings.DEFAULT.withRequestTimeout(Await.TIMEOUT))) {
-      BiConsumer<String, Message.Builder> auth =
-          (method, request) ->
-              operator.call(
-                  Rpc.write("etcdserverpb.Auth/" + method, Empty.getDefaultInstance()),
-                  request.build());
-      for (String name : List.of("root", "ann")) {
-        auth.accept("UserAdd", AuthUserAddRequest.newBuilder().setName(name).setPassword("secret"));
-        auth.accept("RoleAdd", AuthRoleAddRequest.newBuilder().setName(name));
-        auth.accept(
-            "UserGrantRole", AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name));
-      }
-      for (String prefix : prefixes) {
-        Permission.Builder range =
-            Permission.newBuilder()
-                .setPermType(Permission.Type.READWRITE)
-                .setKey(ByteString.copyFromUtf8(prefix))
-                .setRangeEnd(ByteString.copyFrom(KeyRange.prefixEnd(Bytes.utf8(prefix)).toArray()));
-        auth.accept(
-            "RoleGrantPermission",
-            AuthRoleGrantPermissionRequest.newBuilder().setName("ann").setPerm(range));
-      }
-      auth.accept("AuthEnable", Empty.newBuilder());
-    }
-  }
-
   @Test
   void insecurePortListensOnAnyAddress() {
-    try (var port = ClientPort.openInsecurePlaintext(members.getFirst(), new InetSocketAddress(0));
+    BalsaMember member = startMembers(1).getFirst();
+    try (var port = ClientPort.openInsecurePlaintext(member, new InetSocketAddress(0));
         Balsa client = client(List.of(port.address())).connect()) {
       assertThat(port.address().getAddress().isAnyLocalAddress()).isTrue();
       assertThat(client.counter(Deployment.newName()).add(1)).isEqualTo(1);
@@ -135,7 +92,7 @@ class ClientPortTest extends ContractSuite {
     for (String name : List.of("port", "ann")) {
       authority.issue(name, "", List.of("127.0.0.1")).write(directory, name);
     }
-    BalsaMember member = startMembers(1, directory).getFirst();
+    BalsaMember member = startMembers(1).getFirst();
     enableAuthentication(openPort(member), "/lease/", "/machine/Ledger");
     Path certificate = directory.resolve("port.crt");
     var anyPort = new InetSocketAddress(0);
@@ -154,7 +111,7 @@ class ClientPortTest extends ContractSuite {
       var withoutCertificate =
           client(List.of(port.address()))
               .tls(ca)
-              .credentials("root", "secret")
+              .credentials("root", PASSWORD)
               .requestTimeout(Duration.ofSeconds(1));
       assertThatExceptionOfType(BalsaStartException.class).isThrownBy(withoutCertificate::connect);
     }
@@ -167,8 +124,8 @@ class ClientPortTest extends ContractSuite {
   }
 
   @Test
-  void closedMemberIsRejected(@TempDir Path directory) {
-    BalsaMember member = startMembers(1, directory).getFirst();
+  void closedMemberIsRejected() {
+    BalsaMember member = startMembers(1).getFirst();
     member.close();
     assertThatIllegalStateException().isThrownBy(() -> openPort(member));
   }

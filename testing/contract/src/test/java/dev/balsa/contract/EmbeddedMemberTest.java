@@ -4,20 +4,17 @@ import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
 import dev.balsa.testing.SystemTest;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.List;
 
 /** Runs the contracts on two embedded members. */
 @SystemTest
 class EmbeddedMemberTest extends ContractSuite {
   private List<BalsaMember> members = List.of();
-  private Path directory = Path.of("");
 
   @Override
-  List<InetSocketAddress> start(Path parent) {
-    directory = parent;
-    members = startMembers(2, directory);
-    return List.of(openPort(members.getFirst()));
+  List<InetSocketAddress> start() {
+    members = startMembers(2);
+    return List.of(openConfiguredPort(members.getFirst()));
   }
 
   @Override
@@ -27,7 +24,7 @@ class EmbeddedMemberTest extends ContractSuite {
 
   @Override
   public Balsa newInstance() {
-    return startMembers(1, directory).getFirst();
+    return startMembers(1).getFirst();
   }
 
   @Override

@@ -6,7 +6,6 @@ import dev.balsa.exception.BalsaStartException;
 import dev.balsa.testing.Prerequisites;
 import dev.balsa.testing.SystemTest;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,8 +15,8 @@ class EtcdTest extends ContractSuite {
   private List<InetSocketAddress> servers = List.of();
 
   @Override
-  List<InetSocketAddress> start(Path directory) throws Exception {
-    servers = ports(startServers(1, List.of(Prerequisites.program("etcd").toString()), directory));
+  List<InetSocketAddress> start() throws Exception {
+    servers = ports(startServers(1, List.of(Prerequisites.program("etcd").toString()), List.of()));
     return servers;
   }
 
@@ -28,7 +27,7 @@ class EtcdTest extends ContractSuite {
 
   @Test
   void clientThatRequiresExactlyOnceCannotConnect() {
-    assertThatThrownBy(client(servers).requireExactlyOnce()::connect)
+    assertThatThrownBy(configuredClient(servers).requireExactlyOnce()::connect)
         .isInstanceOf(BalsaStartException.class)
         .hasMessageContaining("the server is etcd");
   }

@@ -38,6 +38,9 @@ class SeedsTest {
   /** The number of seeds that together must reach every rare event. */
   private static final int SEEDS_FOR_ALL_MARKS = 3_200;
 
+  private static final List<String> SIMULATED_MODULES =
+      List.of("engine/core", "engine/log", "engine/node", "engine/kv", "testing/simulator");
+
   private static final int QUICK_SEEDS = 32;
   private static final int SEEDS = Effort.choose(QUICK_SEEDS, 100, SEEDS_FOR_ALL_MARKS);
 
@@ -74,8 +77,8 @@ class SeedsTest {
   @QuickTest
   @FaultsTest
   List<DynamicTest> newSeedsPassAndCoverEveryRareEvent() {
-    long first =
-        Long.getLong("balsa.seeds.from", Effort.choose(1L, Sources.checksum(), Sources.checksum()));
+    long checksum = Sources.checksum(SIMULATED_MODULES);
+    long first = Long.getLong("balsa.seeds.from", Effort.choose(1L, checksum, checksum));
     long start = System.nanoTime();
     Report total = new Report();
     List<DynamicTest> tests = new ArrayList<>();

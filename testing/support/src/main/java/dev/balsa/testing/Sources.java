@@ -6,13 +6,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /** The source checkout in which the tests run. */
 public final class Sources {
-  private static final List<String> SIMULATED_MODULES =
-      List.of("engine/core", "engine/log", "engine/node", "engine/kv", "testing/simulator");
+  private static final Pattern MODULE = Pattern.compile("<module>(.+)</module>");
 
   private Sources() {}
 
@@ -27,14 +27,32 @@ public final class Sources {
     throw new IllegalStateException("no mvnw in " + start + " or above");
   }
 
+  /** Returns the directories of all modules, relative to the root. */
+  public static List<String> modules() {
+    try {
+      String pom = Files.readString(root().resolve("pom.xml"));
+      return MODULE.matcher(pom).results().map(module -> module.group(1)).toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /**
-   * Returns a checksum of the code that the simulator runs, from 0 to 2^32 - 1. Tests use it as a
+   * Returns a checksum of the main sources of all modules, from 0 to 2^32 - 1. Tests use it as a
    * seed, so that each change gets new inputs and each commit always gets the same ones.
    */
   public static long checksum() {
+    return checksum(modules());
+  }
+
+  /** Like {@link #checksum()}, for the modules in the given directories. */
+  public static long checksum(List<String> modules) {
     CRC32C sum = new CRC32C();
-    for (String module : SIMULATED_MODULES) {
-      Path directory = root().resolve(module).resolve("src/main/java");
+    for (String module : modules) {
+      Path directory = root().resolve(module).resolve("src/main");
+      if (Files.notExists(directory)) {
+        continue;
+      }
       try (Stream<Path> walked = Files.walk(directory)) {
         for (Path file : walked.filter(Files::isRegularFile).sorted().toList()) {
           sum.update(directory.relativize(file).toString().getBytes(StandardCharsets.UTF_8));

@@ -1,13 +1,9 @@
 package dev.balsa.testing;
 
-/**
- * The system property {@code balsa.tables} makes the fixtures start members whose stores move to
- * tables immediately and spill after a few changes. The root POM passes the equivalent flags to
- * child processes in the environment.
- */
+/** The sizes with which a store moves to tables immediately and spills after a few changes. */
 public final class TinyTables {
-  /** Whether the property is set. */
-  public static final boolean ENABLED = Boolean.getBoolean("balsa.tables");
+  /** Whether the {@linkplain TestConfiguration#CURRENT current configuration} has tables. */
+  public static final boolean ENABLED = TestConfiguration.CURRENT.tables();
 
   /** A cache that holds only a few blocks. */
   public static final int CACHE_BYTES = 16 << 10;

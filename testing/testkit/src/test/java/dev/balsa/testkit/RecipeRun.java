@@ -16,6 +16,7 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.testing.Effort;
+import dev.balsa.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -106,8 +107,7 @@ public final class RecipeRun implements AutoCloseable {
 
   public RecipeRun(long seed) {
     random = new SplittableRandom(seed);
-    cluster =
-        new TestCluster(MEMBERS, program -> program, CalmPlan.withSnapshots(seed, MEMBERS), null);
+    cluster = SeededClusters.start(CalmPlan.withSnapshots(seed, MEMBERS));
     cluster.onStart(process -> processes.put(process.node(), process));
     for (int member = 1; member <= MEMBERS; member++) {
       cluster.setClockRate(member, random.nextDouble(0.995, 1.005));
@@ -115,13 +115,7 @@ public final class RecipeRun implements AutoCloseable {
   }
 
   static LongStream seeds() {
-    return seedsUpTo(Effort.choose(1, 2, 200));
-  }
-
-  /** Returns the seeds from 1 to {@code last}, or only the one that {@code balsa.seed} selects. */
-  static LongStream seedsUpTo(long last) {
-    Long one = Long.getLong("balsa.seed");
-    return one != null ? LongStream.of(one) : LongStream.rangeClosed(1, last);
+    return Seeds.take(Effort.choose(1, 2, 200));
   }
 
   /** Returns the highest revision that a member has applied. */
@@ -150,7 +144,7 @@ public final class RecipeRun implements AutoCloseable {
     for (int i = 0; i < FAULTS; i++) {
       pass(random.nextInt(2000, 5000));
       victim = random.nextBoolean() ? worker : 1 + random.nextInt(HOSTS);
-      int millis = random.nextBoolean() ? random.nextInt(3000) : random.nextInt(9000, 16_000);
+      int millis = SeededClusters.faultMillis(random);
       if (victim <= MEMBERS) {
         strikeMember(millis, step);
       } else {

@@ -11,6 +11,7 @@ import dev.balsa.recipes.IdGenerator;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
+import dev.balsa.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,7 +41,7 @@ class StructuresUnderFaultsTest {
   }
 
   static LongStream seeds() {
-    return RecipeRun.seedsUpTo(Effort.choose(1, 5, 200));
+    return Seeds.take(Effort.choose(1, 5, 200));
   }
 
   /** Runs an application repeatedly on each member and returns the observed outcomes. */
@@ -58,17 +59,17 @@ class StructuresUnderFaultsTest {
       switch (random.nextInt(4)) {
         case 0 -> {
           cluster.kill(victim);
-          cluster.advance(Duration.ofMillis(random.nextInt(2000)));
+          cluster.advance(Duration.ofMillis(SeededClusters.faultMillis(random)));
           cluster.start(victim);
         }
         case 1 -> {
           cluster.pause(victim);
-          cluster.advance(Duration.ofMillis(random.nextInt(3000)));
+          cluster.advance(Duration.ofMillis(SeededClusters.faultMillis(random)));
           cluster.resume(victim);
         }
         case 2 -> {
           cluster.isolate(victim);
-          cluster.advance(Duration.ofMillis(random.nextInt(3000)));
+          cluster.advance(Duration.ofMillis(SeededClusters.faultMillis(random)));
           cluster.heal();
         }
         default -> cluster.slowDisk(victim, Duration.ofMillis(random.nextInt(100)));
@@ -102,7 +103,7 @@ class StructuresUnderFaultsTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void everyAcknowledgedAdditionCountsOnce(long seed) {
-    try (TestCluster cluster = new TestCluster(MEMBERS, seed)) {
+    try (TestCluster cluster = SeededClusters.start(MEMBERS, seed)) {
       Outcomes outcomes = run(cluster, seed, (balsa, any) -> balsa.counter("hits").add(1));
       DistributedCounter hits = cluster.member(1).counter("hits");
       assertThat(outcomes.done).as("seed %d", seed).isGreaterThan(100);
@@ -115,7 +116,7 @@ class StructuresUnderFaultsTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void generatedIdsAreUnique(long seed) {
-    try (TestCluster cluster = new TestCluster(MEMBERS, seed)) {
+    try (TestCluster cluster = SeededClusters.start(MEMBERS, seed)) {
       Map<BalsaMember, IdGenerator> generators = new HashMap<>();
       Outcomes outcomes =
           run(
@@ -138,7 +139,7 @@ class StructuresUnderFaultsTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void transfersPreserveTotalBalance(long seed) {
-    try (TestCluster cluster = new TestCluster(MEMBERS, seed)) {
+    try (TestCluster cluster = SeededClusters.start(MEMBERS, seed)) {
       Random random = new Random(seed);
       DistributedMap<String, Integer> accounts = cluster.member(1).map("a", Integer.class);
       for (int account = 0; account < 4; account++) {

@@ -15,6 +15,7 @@ import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.server.TextClient;
 import dev.balsa.testing.Effort;
+import dev.balsa.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -94,7 +95,7 @@ final class HostileClientTest {
   @Test
   void randomAndExtremeValuesCauseNoInternalError() {
     TextClient root = member.login("root");
-    Random random = new Random(Long.getLong("balsa.noise.seed", 1));
+    Random random = new Random(Seeds.FIRST);
     // The excluded methods block, or remove state that later requests need.
     List<String> methods =
         TextClient.METHODS.keySet().stream()

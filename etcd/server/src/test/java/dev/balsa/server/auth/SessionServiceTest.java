@@ -2,6 +2,7 @@ package dev.balsa.server.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.core.Bytes;
@@ -36,6 +37,7 @@ import dev.balsa.server.TextClient;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServiceSettings;
 import dev.balsa.server.rpc.Protos;
+import dev.balsa.testing.TestConfiguration;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -187,7 +189,7 @@ class SessionServiceTest {
     assertRejected(() -> ann.send(command), "permission denied");
     grant(Permission.Type.WRITE, "/machine/Bank", "");
     // This member has only a store, which cannot decode the command.
-    assertRejected(() -> ann.send(command), "needs cluster level");
+    assertRejected(() -> ann.send(command), "level 118");
   }
 
   @Test
@@ -214,6 +216,7 @@ class SessionServiceTest {
 
   @Test
   void requestAboveClusterLevelDoesNotReachLog() {
+    assumeFalse(TestConfiguration.CURRENT.upgraded(), "no level is above the test level");
     Client root = open("root");
     long lastIndex = served.local.node().status().appliedIndex();
     for (int level : new int[] {ClusterLevel.LATEST + 1, ClusterLevel.TEST}) {

@@ -1,5 +1,8 @@
 package dev.balsa.server.comparison;
 
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.server.AgedCluster;
+import dev.balsa.server.TestSettings;
 import dev.balsa.server.TextClient;
 import dev.balsa.server.TextClient.Response;
 import java.net.InetSocketAddress;
@@ -51,6 +54,15 @@ final class Comparison implements AutoCloseable {
   /** Returns a user's clients, or the anonymous ones if the user has not logged in. */
   Clients clients(String user) {
     return Objects.requireNonNull(clients.getOrDefault(user, clients.get(ANONYMOUS)));
+  }
+
+  /** Gives both servers the history of the {@link AgedCluster}. */
+  void writeHistory() {
+    for (InetSocketAddress server : List.of(etcd, balsa)) {
+      try (EtcdClient client = new EtcdClient(server, TestSettings.CLIENT)) {
+        AgedCluster.writeHistory(client);
+      }
+    }
   }
 
   long revision() {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.faults.LocalCluster;
+import dev.balsa.faults.LocalMember;
 import dev.balsa.faults.MemberCommand;
+import dev.balsa.server.AgedCluster;
 import dev.balsa.server.RunningMember;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.AuthSettings;
@@ -12,7 +14,9 @@ import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.Version;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.Prerequisites;
+import dev.balsa.testing.Seeds;
 import dev.balsa.testing.SystemTest;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -21,18 +25,47 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks that Balsa responds like a real etcd, except for IDs, times and the {@link
- * KnownDifferences}. The system property {@code balsa.comparison.seed} selects the seed.
+ * KnownDifferences}.
  */
 @SystemTest
 final class EtcdComparisonTest {
-  private static final long SEED = Long.getLong("balsa.comparison.seed", 1);
   private static final int STEPS = Effort.choose(400, 400, 2_000);
+  private static final ServerSettings SETTINGS =
+      TestSettings.SERVER.with(new AuthSettings(null, 300, 4, false));
 
   @TempDir Path directory;
 
   @Test
   void keysHistoryLeasesAndWatchesMatchEtcd() throws Exception {
-    compare((servers, random) -> new KeyWorkload(servers, random).run(STEPS));
+    compare((servers, random) -> new KeyWorkload(servers, random).run(STEPS / 2));
+  }
+
+  @Test
+  void agedClusterMatchesEtcd() throws Exception {
+    Path snapshot = AgedCluster.snapshot(directory);
+    try (LocalCluster etcd = LocalCluster.create(1, etcdCommand(), directory);
+        RunningMember balsa =
+            RunningMember.restored(snapshot, directory.resolve("balsa"), SETTINGS)) {
+      restore(snapshot, etcd.member(1));
+      etcd.startAll();
+      etcd.awaitLeader();
+      compare(etcd, balsa, (servers, random) -> new KeyWorkload(servers, random).runAged(STEPS));
+      assertThat(balsa.member.store().view().hasTables()).isTrue();
+    }
+  }
+
+  private static void restore(Path snapshot, LocalMember member) throws Exception {
+    Process etcdutl =
+        new ProcessBuilder(
+                Prerequisites.program("etcdutl").toString(),
+                "snapshot",
+                "restore",
+                snapshot.toString(),
+                "--data-dir=" + member.dataDirectory())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(etcdutl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(etcdutl.waitFor()).as(output).isZero();
   }
 
   @Test
@@ -68,15 +101,20 @@ final class EtcdComparisonTest {
   }
 
   private void compare(BiConsumer<Comparison, RandomRequests> workload) throws Exception {
-    ServerSettings settings = TestSettings.SERVER.with(new AuthSettings(null, 300, 4, false));
     try (LocalCluster etcd = LocalCluster.start(1, etcdCommand(), directory);
-        RunningMember balsa = new RunningMember(directory.resolve("balsa"), settings);
-        Comparison servers = new Comparison(etcd.member(1).clientAddress(), balsa.address())) {
+        RunningMember balsa = new RunningMember(directory.resolve("balsa"), SETTINGS)) {
+      compare(etcd, balsa, workload);
+    }
+  }
+
+  private static void compare(
+      LocalCluster etcd, RunningMember balsa, BiConsumer<Comparison, RandomRequests> workload) {
+    try (Comparison servers = new Comparison(etcd.member(1).clientAddress(), balsa.address())) {
       Prerequisites.require(
           servers.known.version.equals(Version.ETCD),
           "the etcd on the PATH is not version " + Version.ETCD + "; see bin/install-etcd");
-      System.out.println("etcd " + servers.known.version + ", -Dbalsa.comparison.seed=" + SEED);
-      workload.accept(servers, new RandomRequests(SEED, servers::revision));
+      System.out.println("etcd " + servers.known.version + ", seed " + Seeds.FIRST);
+      workload.accept(servers, new RandomRequests(Seeds.FIRST, servers::revision));
       int responses = servers.outcomes().values().stream().mapToInt(count -> count).sum();
       System.out.println(
           responses + " responses, " + (servers.outcomes().size() - 1) + " kinds of errors");

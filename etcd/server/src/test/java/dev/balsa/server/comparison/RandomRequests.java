@@ -18,6 +18,9 @@ public final class RandomRequests {
    */
   private static final String[] KEYS = {"\\000", "a", "a\\000", "a/b", "b", "\\377"};
 
+  /** How far a valid {@link #revision} can be behind the latest one. */
+  static final int REVISIONS_BEHIND_MAX = 60;
+
   private final Random random;
   private final LongSupplier latestRevision;
 
@@ -59,7 +62,9 @@ public final class RandomRequests {
   }
 
   public long revision() {
-    return chance(6) ? below(3) - 1 : latestRevision.getAsLong() + 1 - below(chance(70) ? 10 : 60);
+    return chance(6)
+        ? below(3) - 1
+        : latestRevision.getAsLong() + 1 - below(chance(70) ? 10 : REVISIONS_BEHIND_MAX);
   }
 
   public String range() {

@@ -14,6 +14,7 @@ import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.simulator.plan.Fault;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.Seeds;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Sends random KV, lease and watch calls to all members of a simulated cluster under faults, and
- * checks the history. {@code -Dbalsa.seeds.from=N} selects the first seed.
+ * checks the history.
  */
 @FaultsTest
 class ServerSeedsTest {
@@ -49,8 +50,7 @@ class ServerSeedsTest {
           Fault.SLOW_APPLY);
 
   static LongStream seeds() {
-    long first = Long.getLong("balsa.seeds.from", 1);
-    return LongStream.range(first, first + Effort.choose(3, 8, 1_000));
+    return Seeds.take(Effort.choose(3, 8, 1_000));
   }
 
   @ParameterizedTest

@@ -29,13 +29,16 @@ import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.WorkerPool;
 import dev.balsa.server.simulated.ClientCall.Request;
 import dev.balsa.simulator.disk.SeededRandom;
+import dev.balsa.simulator.faults.Nemesis;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.simulator.plan.Fault;
 import dev.balsa.simulator.plan.LeadershipPlan;
+import dev.balsa.simulator.plan.LevelPlan;
 import dev.balsa.simulator.plan.Plan;
+import dev.balsa.testing.TestConfiguration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +83,7 @@ final class SimulatedServers implements World.Observer, AutoCloseable {
       SnapshotLimits snapshots,
       Map<Fault, Long> faults) {
     Plan calm = CalmPlan.of(seed, members, network, 8192, snapshots, LeadershipPlan.PLAIN);
+    TestConfiguration configuration = TestConfiguration.of(seed);
     Plan plan =
         new Plan(
             seed,
@@ -89,7 +93,7 @@ final class SimulatedServers implements World.Observer, AutoCloseable {
             snapshots,
             calm.log(),
             network,
-            calm.disk(),
+            new Plan.Disk(calm.disk().syncNanos(), 0, 0, configuration.tables()),
             calm.workload(),
             new TreeMap<>(faults),
             calm.leadership(),
@@ -99,8 +103,14 @@ final class SimulatedServers implements World.Observer, AutoCloseable {
             calm.safetyNanos());
     delays = new SeededRandom(seed).fork("server threads");
     world = new World(plan, null, this);
+    if (configuration.upgraded()) {
+      world.machines().forEach(machine -> machine.install(LevelPlan.NEW));
+    }
     world.machines().forEach(Machine::start);
     await("a leader", () -> world.leader() != null);
+    if (configuration.upgraded()) {
+      new Nemesis(world, delays).upgrades().raise(world::machines, delays);
+    }
   }
 
   /** Returns the latest revision of any member. */

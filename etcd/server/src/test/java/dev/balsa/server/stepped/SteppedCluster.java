@@ -1,5 +1,7 @@
 package dev.balsa.server.stepped;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.balsa.core.Configuration;
 import dev.balsa.core.HardState;
 import dev.balsa.core.Settings;
@@ -9,6 +11,7 @@ import dev.balsa.log.LogSettings;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
+import dev.balsa.server.TestSettings;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +84,8 @@ public final class SteppedCluster {
     NodeSettings settings =
         NodeSettings.of(id, initial.isMember(id) ? initial : Configuration.NONE, id)
             .withConsensus(CONSENSUS.withPriority(priority))
-            .withLimits(LIMITS);
+            .withLimits(LIMITS)
+            .withBuild(TestSettings.BUILD);
     members.put(id, new SteppedMember(this, settings, log, store));
     runUntilIdle();
     return member(id);
@@ -91,7 +95,10 @@ public final class SteppedCluster {
     return Objects.requireNonNull(members.get(id));
   }
 
-  /** Advances time until the member is the leader, transferring leadership to it if necessary. */
+  /**
+   * Advances time until the member is the leader, transferring leadership to it if necessary. The
+   * first leader raises the level to that of {@link TestSettings#BUILD}.
+   */
   public synchronized void elect(long id) {
     SteppedMember member = member(id);
     advanceUntil(
@@ -103,6 +110,9 @@ public final class SteppedCluster {
       await(leaderOf(member).node().transferLeadership(id));
     }
     await(member.node().read(() -> true));
+    if (member.node().level() < TestSettings.BUILD.highestLevel()) {
+      assertThat(await(member.node().upgrade())).isEqualTo(TestSettings.BUILD.highestLevel());
+    }
   }
 
   /** Isolates a member, and advances time until it has no leader. */

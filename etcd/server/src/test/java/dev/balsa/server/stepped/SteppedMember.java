@@ -10,6 +10,7 @@ import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.node.Build;
 import dev.balsa.node.FileState;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.NanoClock;
@@ -23,6 +24,7 @@ import dev.balsa.node.turns.Agent;
 import dev.balsa.node.turns.AgentRunner;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Scheduler;
+import dev.balsa.server.TestSettings;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.TinyTables;
 import java.io.IOException;
@@ -108,7 +110,7 @@ public final class SteppedMember {
 
   /** Proposes a request without a permission check. */
   public CompletableFuture<Bytes> propose(Request request) {
-    return node.propose(Commands.encode(request, StoreLimits.DEFAULT));
+    return node.propose(Commands.encode(node.level(), request, StoreLimits.DEFAULT));
   }
 
   /** Adds faults, and restarts the count of {@link #requests}. */
@@ -269,6 +271,11 @@ public final class SteppedMember {
     @Override
     public void send(long to, PeerMessage message) {
       cluster.deliver(self, to, message);
+    }
+
+    @Override
+    public Build build(long member) {
+      return TestSettings.BUILD;
     }
 
     @Override

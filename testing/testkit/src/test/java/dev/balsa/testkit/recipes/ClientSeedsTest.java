@@ -27,6 +27,7 @@ import dev.balsa.recipes.Hold;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import dev.balsa.testkit.RecipeRun;
+import dev.balsa.testkit.SeededClusters;
 import dev.balsa.testkit.TestCluster;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -52,7 +53,7 @@ class ClientSeedsTest {
     final List<RemoteBalsa> clients = new ArrayList<>();
 
     Run(long seed) {
-      cluster = new TestCluster(3, seed);
+      cluster = SeededClusters.start(3, seed);
       random = new SplittableRandom(seed);
       for (int i = 0; i < 4; i++) {
         clients.add((RemoteBalsa) (i % 2 == 0 ? cluster.client() : cluster.etcdClient()));
@@ -76,6 +77,9 @@ class ClientSeedsTest {
         default -> cluster.isolate(client);
       }
       action.run();
+      if (random.nextInt(4) == 0) {
+        cluster.advance(ofMillis(SeededClusters.faultMillis(random)));
+      }
       switch (fault) {
         case 0 -> cluster.start(member);
         case 1 -> cluster.resume(member);
@@ -119,7 +123,7 @@ class ClientSeedsTest {
       run.calmDown();
 
       List<Write> applied =
-          run.store().history().stream(1)
+          SeededClusters.changes(run.store(), 1)
               .filter(change -> change.key().utf8().startsWith("k"))
               .map(change -> writes.get(Integer.parseInt(change.after().value().utf8())))
               .toList();
@@ -151,7 +155,7 @@ class ClientSeedsTest {
   @ParameterizedTest
   @MethodSource(RecipeRun.SEEDS)
   void lateRenewals(long seed) throws InterruptedException {
-    try (TestCluster cluster = new TestCluster(3, seed)) {
+    try (TestCluster cluster = SeededClusters.start(3, seed)) {
       SplittableRandom random = new SplittableRandom(seed);
       for (int member = 1; member <= 3; member++) {
         cluster.slowDisk(member, ofMillis(200));
@@ -283,7 +287,7 @@ class ClientSeedsTest {
   /** Copies the store's new changes before they are compacted, and returns its revision. */
   private static long record(StoreView store, List<Change> history) {
     long first = history.isEmpty() ? 1 : history.getLast().revision() + 1;
-    store.history().stream(first).forEach(history::add);
+    SeededClusters.changes(store, first).forEach(history::add);
     return store.revision();
   }
 }

@@ -17,6 +17,7 @@ import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.RecipeRun.Program;
+import dev.balsa.testkit.SeededClusters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -63,9 +64,8 @@ class DataSeedsTest {
   }
 
   static Stream<Change> history(RecipeRun run, String prefix) {
-    return ((EmbeddedMember) run.cluster.member(1))
-        .store().view().history().stream(1)
-            .filter(change -> change.key().utf8().startsWith(prefix));
+    return SeededClusters.changes(((EmbeddedMember) run.cluster.member(1)).store().view(), 1)
+        .filter(change -> change.key().utf8().startsWith(prefix));
   }
 
   @ParameterizedTest

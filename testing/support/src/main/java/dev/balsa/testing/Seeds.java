@@ -1,0 +1,58 @@
+package dev.balsa.testing;
+
+import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
+
+/** The seeds from which tests draw their inputs and their {@link TestConfiguration}. */
+public final class Seeds {
+  /**
+   * The value of the system property {@code balsa.seeds.from}. The default is 1 in the quick tier.
+   * In the other tiers, and in every tier if {@code CI=true}, it is the {@linkplain
+   * Sources#checksum() checksum of the main sources}.
+   */
+  public static final long FIRST = first();
+
+  private Seeds() {}
+
+  private static long first() {
+    String chosen = System.getProperty("balsa.seeds.from");
+    if (chosen != null) {
+      return Long.parseLong(chosen);
+    }
+    boolean isFixed = Effort.choose(true, false, false) && !"true".equals(System.getenv("CI"));
+    return isFixed ? 1 : Sources.checksum();
+  }
+
+  /**
+   * Returns {@code count} consecutive seeds that start at {@link #FIRST}, or only the one that the
+   * system property {@code balsa.seed} selects.
+   */
+  public static LongStream take(int count) {
+    Long only = Long.getLong("balsa.seed");
+    return only != null ? LongStream.of(only) : LongStream.range(FIRST, FIRST + count);
+  }
+
+  /**
+   * Draws a duration or size {@link #below} or {@link #above} one of the given limits. All limits
+   * and both sides are equally likely.
+   */
+  public static int around(RandomGenerator random, int... limits) {
+    int limit = limits[random.nextInt(limits.length)];
+    return random.nextBoolean() ? below(random, limit) : above(random, limit);
+  }
+
+  /** Draws a number from 0 to {@code limit - 1}, which is often close to the limit. */
+  public static int below(RandomGenerator random, int limit) {
+    return limit - distance(random, limit);
+  }
+
+  /** Draws a number from {@code limit + 1} to {@code 2 * limit}, often close to the limit. */
+  public static int above(RandomGenerator random, int limit) {
+    return limit + distance(random, limit);
+  }
+
+  /** The distance is below a tenth of the limit in about half of the draws. */
+  private static int distance(RandomGenerator random, int limit) {
+    return 1 + (int) (limit * Math.pow(random.nextDouble(), 3));
+  }
+}

@@ -1,0 +1,81 @@
+package dev.balsa.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.core.ClusterLevel;
+import dev.balsa.core.Settings;
+import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.history.Change;
+import dev.balsa.node.NodeLimits;
+import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.plan.CalmPlan;
+import dev.balsa.simulator.plan.LevelPlan;
+import dev.balsa.simulator.plan.Plan;
+import dev.balsa.testing.Seeds;
+import dev.balsa.testing.TestConfiguration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/** Starts simulated clusters in the {@link TestConfiguration} of a seed. */
+public final class SeededClusters {
+  private static final int ELECTION_MILLIS = Settings.DEFAULT.electionTimeoutMillis();
+  private static final int REQUEST_MILLIS = NodeLimits.DEFAULT.timeouts().requestTimeoutMillis();
+  private static final int LEASE_MILLIS = MemberSettings.DEFAULT.leaseSeconds() * 1000;
+  private static final int SESSION_MILLIS = MemberSettings.DEFAULT.sessions().timeoutMillis();
+
+  private SeededClusters() {}
+
+  /** Starts a cluster with the default settings. */
+  public static TestCluster start(int members, long seed) {
+    return start(CalmPlan.withDefaults(seed, members));
+  }
+
+  static TestCluster start(Plan plan) {
+    TestConfiguration configuration = TestConfiguration.of(plan.seed());
+    Plan.Disk disk = plan.disk();
+    var cluster =
+        new TestCluster(
+            plan.machines(),
+            options -> options,
+            plan.withDisk(
+                new Plan.Disk(
+                    disk.syncNanos(), disk.slow(), disk.slowNanos(), configuration.tables())),
+            null);
+    if (configuration.upgraded()) {
+      upgrade(cluster);
+    }
+    return cluster;
+  }
+
+  private static void upgrade(TestCluster cluster) {
+    Map<Long, Machine> machines = new TreeMap<>();
+    cluster.onStart(process -> machines.put(process.id(), process.machine()));
+    for (int member = 1; member <= cluster.size(); member++) {
+      cluster.kill(member);
+      Objects.requireNonNull(machines.get((long) member)).install(LevelPlan.NEW);
+      cluster.start(member);
+    }
+    cluster.leader();
+    cluster.settle();
+    assertThat(cluster.member(cluster.leader()).upgrade()).isEqualTo(ClusterLevel.TEST);
+  }
+
+  /** Returns the changes from a revision on, with their values. */
+  public static Stream<Change> changes(StoreView store, long revision) {
+    return store.history().stream(revision).map(change -> store.history().load(change, true));
+  }
+
+  /**
+   * Draws the duration of a fault, in milliseconds, from either side of the timeout of an election,
+   * a request, a lease or a session. The last is rare, because it takes long to simulate.
+   */
+  public static int faultMillis(RandomGenerator random) {
+    return random.nextInt(16) == 0
+        ? Seeds.around(random, SESSION_MILLIS)
+        : Seeds.around(random, ELECTION_MILLIS, REQUEST_MILLIS, LEASE_MILLIS, LEASE_MILLIS);
+  }
+}
