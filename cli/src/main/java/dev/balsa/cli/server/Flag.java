@@ -144,9 +144,8 @@ enum Flag {
   MAX_SCANNED_KEYS(
       TUNING,
       "N",
-      "0",
-      "Maximum number of keys that one request reads or compares; 0 for as many as fit in the "
-          + "quota, from 1000000 to 15000000."),
+      "15000000",
+      "Maximum work of a transaction or sorted range, as a number of scanned keys; at least 100000. A write is also limited to 2000000."),
   MAX_SESSIONS(TUNING, "N", "10000", "Maximum number of sessions of Balsa's Java clients."),
   MAX_SESSION_BYTES(
       TUNING,
@@ -187,7 +186,7 @@ enum Flag {
       TUNING,
       "N",
       "3",
-      "Threads for large requests and expensive reads, 2 to 64. One client may use all but one."),
+      "Threads that parse large requests, 2 to 64. One client may use all but one."),
   WRITE_WINDOW_BYTES(
       TUNING,
       "BYTES",

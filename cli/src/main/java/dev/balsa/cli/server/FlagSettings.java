@@ -8,7 +8,6 @@ import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.StoreLimits;
-import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.log.directory.Volume;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
@@ -30,8 +29,8 @@ public final class FlagSettings {
   private static final long YEAR_MILLIS = Duration.ofDays(365).toMillis();
   private static final long SIZE_BYTES_MAX = 1L << 50;
 
-  /** A comparison in a transaction delays all writes while it scans. */
-  private static final long SCANNED_KEYS_DEFAULT_MAX = 15_000_000;
+  /** Suffices for a transaction with 128 comparisons and operations on single keys. */
+  private static final long SCANNED_KEYS_MIN = 100_000;
 
   private FlagSettings() {}
 
@@ -62,7 +61,7 @@ public final class FlagSettings {
                 (int) flags.clamped(Flag.MAX_TXN_OPS, 1, StoreLimits.TXN_OPS_MAX),
                 quotaBytes,
                 store.responseBytesMax(),
-                scannedKeys(flags, quotaBytes),
+                scannedKeys(flags),
                 StoreLimits.HISTORY_UNLIMITED,
                 memoryQuotaBytes(flags, heapBytes)));
   }
@@ -77,7 +76,7 @@ public final class FlagSettings {
         store.txnOpsMax(),
         quotaBytes,
         store.responseBytesMax(),
-        defaultScannedKeys(quotaBytes),
+        store.visitedKeysMax(),
         StoreLimits.HISTORY_UNLIMITED,
         store.memoryQuotaBytes());
   }
@@ -104,15 +103,8 @@ public final class FlagSettings {
     return bytes;
   }
 
-  static long scannedKeys(Flags flags, long quotaBytes) {
-    long asked = flags.number(Flag.MAX_SCANNED_KEYS, 0, 1L << 31);
-    return asked > 0 ? asked : defaultScannedKeys(quotaBytes);
-  }
-
-  /** By default, a request may scan a small store once, however small its keys are. */
-  private static long defaultScannedKeys(long quotaBytes) {
-    long fitting = quotaBytes / KeyValue.OVERHEAD_BYTES;
-    return Math.clamp(fitting, StoreLimits.DEFAULT.visitedKeysMax(), SCANNED_KEYS_DEFAULT_MAX);
+  private static long scannedKeys(Flags flags) {
+    return flags.number(Flag.MAX_SCANNED_KEYS, SCANNED_KEYS_MIN, 1L << 31);
   }
 
   /** Returns the value of -Xmx, which is more than the usable heap with some collectors. */

@@ -233,10 +233,12 @@ class FlagsTest {
 
   @Test
   void oneRequestMayScanWholeStore() throws IOException {
-    assertThat(FlagSettings.scannedKeys(flags("--name=a"), 1 << 20)).isEqualTo(1_000_000);
-    assertThat(FlagSettings.scannedKeys(flags("--name=a"), 2L << 30)).isGreaterThan(14_000_000);
-    assertThat(FlagSettings.member(flags("--max-scanned-keys=7")).store().visitedKeysMax())
-        .isEqualTo(7);
+    assertThat(FlagSettings.member(flags("--name=a")).store().visitedKeysMax())
+        .isEqualTo(StoreLimits.DEFAULT.visitedKeysMax());
+    assertThatThrownBy(() -> FlagSettings.member(flags("--max-scanned-keys=7")))
+        .hasMessageContaining("--max-scanned-keys");
+    assertThat(FlagSettings.member(flags("--max-scanned-keys=700000")).store().visitedKeysMax())
+        .isEqualTo(700_000);
   }
 
   @Test

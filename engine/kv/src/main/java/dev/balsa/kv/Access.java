@@ -54,11 +54,16 @@ public record Access(StoreView view, Caller caller) {
    * read.
    */
   public void check(Request request) {
+    check(request, RequestBudget.unlimited());
+  }
+
+  /** Like {@link #check(Request)}, but charges the searches of the keys of leases. */
+  void check(Request request, RequestBudget budget) {
     if (!isUnchecked()) {
       // Check each lease only once: a transaction may refer repeatedly to a lease with many keys.
       Set<Long> leases = new TreeSet<>();
       check(request, leases);
-      leases.forEach(lease -> checkLease(Permission.Type.WRITE, lease));
+      leases.forEach(lease -> checkLease(Permission.Type.WRITE, lease, budget));
     }
   }
 
@@ -145,9 +150,15 @@ public record Access(StoreView view, Caller caller) {
    * and every put with the lease needs this check, so it visits only one key per permitted range.
    */
   public void checkLease(Permission.Type type, long lease) {
+    checkLease(type, lease, RequestBudget.unlimited());
+  }
+
+  /** Like {@link #checkLease(Permission.Type, long)}, within a budget. */
+  public void checkLease(Permission.Type type, long lease, RequestBudget budget) {
     if (!isUnchecked() && !user(KvError.PERMISSION_DENIED).has(AuthState.ROOT)) {
       Bytes key = view.leases().ceilingKey(lease, Bytes.EMPTY);
       while (key != null) {
+        budget.lookUp(key, 2);
         checkSignedSince(view.auth().revision());
         Bytes end = AuthState.found(around(user(), type, key), KvError.PERMISSION_DENIED).to();
         key = end == null ? null : view.leases().ceilingKey(lease, end);

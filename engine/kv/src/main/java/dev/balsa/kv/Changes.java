@@ -2,7 +2,6 @@ package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.codec.Command;
-import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.Compare;
@@ -23,7 +22,6 @@ import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.AddResponse;
 import dev.balsa.kv.responses.DeleteRangeResponse;
 import dev.balsa.kv.responses.ErrorResponse;
-import dev.balsa.kv.responses.PairList;
 import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.PutSequentialResponse;
 import dev.balsa.kv.responses.RangeResponse;
@@ -31,8 +29,10 @@ import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.TxnResponse;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes one command against a store. The changes are invisible to readers until the command
@@ -78,7 +78,7 @@ final class Changes {
     }
     try {
       Access access = new Access(before, caller);
-      access.check(request);
+      access.check(request, budget);
       return switch (request) {
         case PutSequentialRequest put -> putSequential(put);
         case TakeRequest take -> take(take);
@@ -89,7 +89,7 @@ final class Changes {
                 .run(control, access, quotaBytes, budget.memoryQuotaBytes());
         // etcd treats a negative revision as the current one only outside a transaction.
         case RangeRequest range when range.revision() < 0 ->
-            Ranges.evaluate(draft.tree(), before::load, draft.revision(), range, budget);
+            Ranges.evaluate(current(), draft.revision(), range, budget);
         case RequestOp op -> one(op);
       };
     } catch (KvException rejected) {
@@ -113,9 +113,17 @@ final class Changes {
     };
   }
 
+  /** Returns the pairs with the changes that this command has made so far. */
+  private RevisionView current() {
+    return new RevisionView(before, draft.tree(), 0);
+  }
+
+  private KeyValue load(KeyValue pair) {
+    return current().load(pair, budget);
+  }
+
   private PutResponse put(PutRequest request) {
-    budget.visit();
-    KeyValue old = draft.tree().find(request.key());
+    KeyValue old = current().find(request.key(), budget);
     if (request.lease() != 0 && before.leases().get(request.lease()) == null) {
       throw new KvException(KvError.LEASE_NOT_FOUND);
     }
@@ -123,7 +131,7 @@ final class Changes {
       throw new KvException(KvError.KEY_NOT_FOUND);
     }
     if (request.prevKv() && old != null) {
-      budget.addToResponse(old);
+      budget.addToResponse(old.sizeBytes());
     }
     budget.change(
         request.key(),
@@ -134,17 +142,16 @@ final class Changes {
     draft.put(
         old,
         request.key(),
-        request.ignoreValue() && old != null ? before.load(old).value() : request.value(),
+        request.ignoreValue() && old != null ? load(old).value() : request.value(),
         request.ignoreLease() && old != null ? old.lease() : request.lease());
-    return new PutResponse(
-        draft.revision(), request.prevKv() && old != null ? before.load(old) : null);
+    return new PutResponse(draft.revision(), request.prevKv() && old != null ? load(old) : null);
   }
 
   private PutSequentialResponse putSequential(PutSequentialRequest request) {
     Bytes prefix = request.prefix();
     KeyRange numbered = PutSequentialRequest.numbered(prefix);
     long number = 1;
-    if (draft.tree().count(numbered) > 0) {
+    if (current().count(numbered, budget) > 0) {
       number = PutSequentialRequest.numberAbove(prefix, draft.tree().lastOf(numbered, 1).from());
     }
     if (number > PutSequentialRequest.NUMBER_MAX) {
@@ -156,38 +163,52 @@ final class Changes {
   }
 
   private RangeResponse take(TakeRequest request) {
-    List<KeyValue> free = new ArrayList<>(1);
-    before.scan(
-        RangeRequest.prefix(request.prefix()).keys(),
-        pair -> {
-          budget.visit();
-          if (before.tree().find(request.marker(pair.key())) == null) {
-            free.add(pair);
-          }
-          return free.isEmpty();
-        });
-    if (!free.isEmpty()) {
-      budget.addToResponse(free.getFirst());
-      free.replaceAll(before::load);
-      KeyValue element = free.getFirst();
-      if (request.lease() == 0) {
-        draft.delete(element);
-      } else {
-        put(
-            PutRequest.of(request.marker(element.key()), request.holder())
-                .withLease(request.lease()));
-        draft.put(element, element.key(), element.value(), element.lease());
-        free.set(0, Objects.requireNonNull(draft.tree().find(element.key())));
+    KeyValue free = firstUnmarked(request);
+    if (free == null) {
+      return new RangeResponse(draft.revision(), List.of(), false, 0);
+    }
+    budget.addToResponse(free.sizeBytes());
+    KeyValue element = load(free);
+    if (request.lease() == 0) {
+      draft.delete(element);
+    } else {
+      put(
+          PutRequest.of(request.marker(element.key()), request.holder())
+              .withLease(request.lease()));
+      draft.put(element, element.key(), element.value(), element.lease());
+      element = Objects.requireNonNull(draft.tree().find(element.key()));
+    }
+    return new RangeResponse(draft.revision(), List.of(element), false, 1);
+  }
+
+  /** Markers are in the order of their elements, so one scan of each finds the first gap. */
+  private @Nullable KeyValue firstUnmarked(TakeRequest request) {
+    Iterator<KeyValue> elements =
+        current().ascending(RangeRequest.prefix(request.prefix()).keys(), budget);
+    Iterator<KeyValue> markers = null;
+    Bytes marker = Bytes.EMPTY;
+    while (elements.hasNext()) {
+      KeyValue element = elements.next();
+      Bytes wanted = request.marker(element.key());
+      if (markers == null) {
+        markers =
+            current()
+                .ascending(KeyRange.of(wanted, KeyRange.prefixEnd(request.markerPrefix())), budget);
+      }
+      while (marker.compareTo(wanted) < 0 && markers.hasNext()) {
+        marker = markers.next().key();
+      }
+      if (!marker.equals(wanted)) {
+        return element;
       }
     }
-    return new RangeResponse(draft.revision(), free, false, free.size());
+    return null;
   }
 
   private AddResponse add(AddRequest request) {
-    KeyValue old = draft.tree().find(request.key());
+    KeyValue old = current().find(request.key(), budget);
     try {
       long sum = Math.addExact(old == null ? 0 : number(old), request.delta());
-      budget.visit();
       draft.put(old, request.key(), Bytes.utf8(Long.toString(sum)), old == null ? 0 : old.lease());
       return new AddResponse(draft.revision(), sum);
     } catch (ArithmeticException | NumberFormatException impossible) {
@@ -199,41 +220,41 @@ final class Changes {
     if (pair.valueLength() > NUMBER_BYTES_MAX) {
       throw new NumberFormatException();
     }
-    return Long.parseLong(before.load(pair).value().utf8());
+    return Long.parseLong(load(pair).value().utf8());
   }
 
   private RangeResponse range(RangeRequest request) {
-    OldRevisions.check(before, request.revision());
+    RevisionView requested = before.at(request.revision());
     return Ranges.evaluate(
-        request.revision() > 0 ? OldRevisions.treeFor(before, request, budget) : draft.tree(),
-        before::load,
-        draft.revision(),
-        request,
-        budget);
+        request.revision() > 0 ? requested : current(), draft.revision(), request, budget);
   }
 
-  /** Deleted keys count toward the memory quota, but not as visited. */
+  /** The memory quota limits the deleted keys, so only the search for them counts as visits. */
   private DeleteRangeResponse deleteRange(DeleteRangeRequest request) {
-    KeyIndex tree = draft.tree();
+    RevisionView view = current();
+    KeyRange keys = request.keys();
+    budget.lookUp(Bytes.EMPTY, 2);
     if (!request.rangeEnd().isEmpty()) {
-      budget.expectChanges(tree.count(request.keys()));
+      budget.expectChanges(view.tree().count(keys));
     }
-    PairList.Builder previous = new PairList.Builder();
-    tree.scan(
-        request.keys(),
-        pair -> {
-          if (request.prevKv()) {
-            budget.addToList(pair, false);
-            previous.add(pair);
-          }
-          budget.change(pair.key(), 0);
-          draft.delete(pair);
-          return true;
-        });
+    view.tree()
+        .scan(
+            keys,
+            pair -> {
+              budget.change(pair.key(), 0);
+              draft.delete(pair);
+              return true;
+            });
+    int deleted = Math.toIntExact(view.tree().size() - draft.tree().size());
     return new DeleteRangeResponse(
         draft.revision(),
-        tree.size() - draft.tree().size(),
-        budget.build(previous, false, false, before::load));
+        deleted,
+        Ranges.list(
+            view,
+            request.prevKv() ? deleted : 0,
+            any -> view.tree().iterator(keys),
+            false,
+            budget));
   }
 
   /** The selected branch of a transaction and of each transaction nested in that branch. */
@@ -251,35 +272,20 @@ final class Changes {
   }
 
   private boolean holds(Compare compare) {
-    budget.visit();
     if (compare.rangeEnd().isEmpty()) {
-      KeyValue pair = draft.tree().find(compare.key());
+      KeyValue pair = current().find(compare.key(), budget);
       return pair == null ? holdsForMissingKey(compare) : holds(compare, pair);
     }
-    KeyRange range = compare.keys();
-    if (draft.tree().count(range) == 0) {
-      return holdsForMissingKey(compare);
+    Iterator<KeyValue> pairs = current().ascending(compare.keys(), budget);
+    boolean holds = pairs.hasNext() || holdsForMissingKey(compare);
+    while (holds && pairs.hasNext()) {
+      holds = holds(compare, pairs.next());
     }
-    boolean[] all = {true};
-    boolean byValue = compare.target() == Compare.Target.VALUE;
-    draft
-        .tree()
-        .scan(
-            range,
-            pair -> {
-              if (byValue) {
-                budget.visitAndCompareValue(pair);
-              } else {
-                budget.visit();
-              }
-              all[0] = holds(compare, pair);
-              return all[0];
-            });
-    return all[0];
+    return holds;
   }
 
   private boolean holds(Compare compare, KeyValue pair) {
-    return compare.holds(compare.target() == Compare.Target.VALUE ? before.load(pair) : pair);
+    return compare.holds(compare.target() == Compare.Target.VALUE ? load(pair) : pair);
   }
 
   private static boolean holdsForMissingKey(Compare compare) {

@@ -9,6 +9,7 @@ import dev.balsa.kv.requests.AlarmRequest;
 import dev.balsa.kv.requests.AuthRequest;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.ControlRequest;
+import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.LeaseGrantRequest;
@@ -27,7 +28,6 @@ import dev.balsa.kv.responses.RevisionResponse;
 import dev.balsa.kv.responses.TickResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.OptionalLong;
 
 /** Applies a {@link ControlRequest} to a draft. */
@@ -94,7 +94,7 @@ final class ControlChanges {
   }
 
   private RevisionResponse compact(long revision) {
-    if (revision <= OldRevisions.etcdCompactRevision(before)) {
+    if (revision <= before.etcdCompactRevision()) {
       throw new KvException(KvError.COMPACTED);
     }
     if (revision > before.revision()) {
@@ -253,15 +253,19 @@ final class ControlChanges {
     return RequestBudget.changeBytes(leases.keyCount(id), leases.keyBytes(id));
   }
 
-  /** Returns the number of deleted keys. */
+  /** Returns the number of deleted keys. Reads only the lease's attachments, in one scan. */
   private int end(Lease lease) {
-    List<Bytes> keys = leases().keys(lease.id());
-    for (Bytes key : keys) {
-      draft.delete(Objects.requireNonNull(draft.tree().find(key)));
-    }
+    int keys = leases().keyCount(lease.id());
+    leases()
+        .pairs(lease.id())
+        .forEach(attached -> {
+          // A value that is not yet in a table must remain reachable from the history.
+          KeyValue recent = draft.tree().inMemory().find(attached.key());
+          draft.delete(recent != null ? recent : attached);
+        });
     draft.endRevision();
     draft.control(draft.control().withLeases(leases().without(lease)));
-    return keys.size();
+    return keys;
   }
 
   private List<Alarm> alarm(AlarmRequest request) {

@@ -87,8 +87,14 @@ final class Draft {
     if (old != null) {
       subtract(old, lease);
     }
-    if (lease != 0 && (old == null || old.lease() != lease)) {
-      control(control.withLeases(control.leases().attached(pair)));
+    if (lease != 0) {
+      Leases leases = control.leases();
+
+      control(
+          control.withLeases(
+              old != null && old.lease() == lease
+                  ? leases.replaced(old, pair)
+                  : leases.attached(pair)));
     }
     tree = tree.with(old, pair);
     pairBytes += pair.heapBytes();

@@ -59,7 +59,7 @@ public final class ExceededLimits {
         "the number of keys",
         view.keyCount(),
         limits.visitedKeysMax(),
-        "a request that scans all of them will fail; raise --max-scanned-keys");
+        "a request that sorts or compares all of them will fail; raise --max-scanned-keys");
   }
 
   private void checkLeases(Leases leases, long memoryQuotaBytes) {

@@ -9,9 +9,12 @@ import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.tree.ImmutableTreeMap;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The leases of a store and their attached keys. Immutable. */
@@ -37,7 +40,10 @@ public final class Leases {
   private final ImmutableTreeMap<Lease, Lease> byExpiry;
   private final ImmutableTreeMap<Long, Integer> countByOwner;
 
-  /** Has a key for each attachment, which consists of the lease's ID and the attached key. */
+  /**
+   * Has the metadata of each attached pair, under a key that consists of the lease's ID and the
+   * pair's key. Ending a lease therefore needs no lookups.
+   */
   private final KeyIndex attachments;
 
   private final long sizeBytes;
@@ -84,27 +90,31 @@ public final class Leases {
    * tables.
    */
   public List<Bytes> keys(long id) {
-    return keys(id, Bytes.EMPTY, keyCount(id));
+    return pairs(id).map(KeyValue::key).toList();
   }
 
-  /** Like {@link #keys(long)}, but first counts the memory of the list toward a budget. */
-  public List<Bytes> keys(long id, RequestBudget budget) {
-    budget.hold((long) keyCount(id) * ATTACHMENT_BYTES + keyBytes(id));
-    return keys(id);
+  /**
+   * Returns the pairs of a lease in order, without their values. The stream is lazy and may read
+   * tables.
+   */
+  public Stream<KeyValue> pairs(long id) {
+    Iterator<KeyValue> found = attachmentsFrom(id, Bytes.EMPTY);
+    return IntStream.range(0, keyCount(id))
+        .mapToObj(index -> {
+          KeyValue attachment = found.next();
+          return attachment.unloadedWithKey(attachedKey(attachment));
+        });
   }
 
-  private List<Bytes> keys(long id, Bytes from, int limit) {
-    List<Bytes> keys = new ArrayList<>();
-    if (limit > 0) {
-      attachments.scan(
-          KeyRange.of(indexKey(id, from), KeyRange.prefixEnd(indexKey(id, Bytes.EMPTY))),
-          attachment -> {
-            Bytes key = attachment.key();
-            keys.add(key.slice(Long.BYTES, key.length()));
-            return keys.size() < limit;
-          });
-    }
-    return keys;
+  private Iterator<KeyValue> attachmentsFrom(long id, Bytes from) {
+    return keyCount(id) == 0
+        ? Collections.emptyIterator()
+        : attachments.iterator(
+            KeyRange.of(indexKey(id, from), KeyRange.prefixEnd(indexKey(id, Bytes.EMPTY))));
+  }
+
+  private static Bytes attachedKey(KeyValue attachment) {
+    return attachment.key().slice(Long.BYTES, attachment.key().length());
   }
 
   /** Returns the number of keys of a lease, or 0 if the lease does not exist. */
@@ -121,8 +131,8 @@ public final class Leases {
 
   /** Returns the first key of a lease at or after the given key, or null if there is none. */
   @Nullable Bytes ceilingKey(long id, Bytes from) {
-    List<Bytes> first = keys(id, from, 1);
-    return first.isEmpty() ? null : first.getFirst();
+    Iterator<KeyValue> found = attachmentsFrom(id, from);
+    return found.hasNext() ? attachedKey(found.next()) : null;
   }
 
   /** Returns the earliest lease that has expired at the log time, or null. */
@@ -205,6 +215,11 @@ public final class Leases {
     return counted(pair, 1, attachments.with(null, attachment(pair)));
   }
 
+  /** Replaces an attached pair with a newer one that has the same key and lease. */
+  Leases replaced(KeyValue old, KeyValue pair) {
+    return withAttachments(attachments.with(attachment(old), attachment(pair)));
+  }
+
   Leases detached(KeyValue pair) {
     return counted(pair, -1, attachments.without(attachment(pair)));
   }
@@ -219,7 +234,7 @@ public final class Leases {
   }
 
   private static KeyValue attachment(KeyValue pair) {
-    return KeyValue.unloaded(indexKey(pair.lease(), pair.key()), 0, 0, 0, 0, 0, 0, 0);
+    return pair.unloadedWithKey(indexKey(pair.lease(), pair.key()));
   }
 
   private static Bytes indexKey(long id, Bytes key) {

@@ -1,7 +1,7 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.keys.KeyIndex;
+import dev.balsa.kv.keys.LookaheadIterator;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
@@ -9,120 +9,145 @@ import dev.balsa.kv.requests.RangeRequest.SortOrder;
 import dev.balsa.kv.requests.RangeRequest.SortTarget;
 import dev.balsa.kv.responses.PairList;
 import dev.balsa.kv.responses.RangeResponse;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Evaluates a {@link RangeRequest} against a tree. */
+/** Evaluates a {@link RangeRequest} against the pairs of one revision. */
 final class Ranges {
   private Ranges() {}
 
   /**
    * Evaluates the request, ignoring its revision.
    *
-   * @param loader returns a pair with its value
+   * @param revision the revision of the response
    * @throws KvException if the budget is exceeded
    */
   static RangeResponse evaluate(
-      KeyIndex tree,
-      UnaryOperator<KeyValue> loader,
-      long revision,
-      RangeRequest request,
-      RequestBudget budget) {
-    budget.visit();
-    if (request.rangeEnd().isEmpty()) {
-      return one(tree.find(request.key()), loader, revision, request, budget);
+      RevisionView view, long revision, RangeRequest request, RequestBudget budget) {
+    if (!request.rangeEnd().isEmpty()) {
+      return evaluate(view, revision, request, view.count(request.keys(), budget), budget);
     }
-    long count = tree.count(request.keys());
+    KeyValue pair = view.find(request.key(), budget);
+    if (pair == null || request.countOnly() || !isWithin(pair, request)) {
+      return new RangeResponse(revision, List.of(), false, pair == null ? 0 : 1);
+    }
+    List<KeyValue> found =
+        list(view, 1, any -> List.of(pair).iterator(), request.keysOnly(), budget);
+    return new RangeResponse(revision, found, false, 1);
+  }
+
+  /** Evaluates a request for a range that has {@code count} keys. */
+  static RangeResponse evaluate(
+      RevisionView view, long revision, RangeRequest request, long count, RequestBudget budget) {
     if (request.countOnly() || count == 0) {
       return new RangeResponse(revision, List.of(), false, count);
     }
     // No list can be longer, and doubling this value cannot overflow.
     long limit = Math.min(request.limit() > 0 ? request.limit() : count, Integer.MAX_VALUE);
-    PairList.Builder pairs = new PairList.Builder();
-    Consumer<KeyValue> add =
-        pair -> {
-          budget.addToList(pair, request.keysOnly());
-          if (request.sortTarget() == SortTarget.VALUE) {
-            pairs.addLoaded(pair);
-          } else {
-            pairs.add(pair);
-          }
-        };
-    if (isBounded(request) || request.sortTarget() != SortTarget.KEY) {
-      TopPairs best = best(tree, loader, request, limit, budget);
-      best.sorted().forEach(add);
-      PairList sorted = budget.build(pairs, request.keysOnly(), false, loader);
-      return new RangeResponse(revision, sorted, best.offered() > limit, count);
+    long matches;
+    Function<RequestBudget, Iterator<KeyValue>> scan;
+    if (request.sortTarget() == SortTarget.KEY) {
+      matches = isBounded(request) ? countMatches(view, request, limit + 1, budget) : count;
+      scan =
+          payer ->
+              matching(
+                  request.sortOrder() == SortOrder.DESCEND
+                      ? view.descending(request.keys(), count, limit, payer)
+                      : view.ascending(request.keys(), payer),
+                  request);
+    } else {
+      TopPairs best = best(view, request, limit, budget);
+      List<KeyValue> sorted = best.sorted();
+      matches = best.offered();
+      scan = payer -> sorted.iterator();
     }
-    int wanted = (int) Math.min(limit, count);
-    boolean descending = request.sortOrder() == SortOrder.DESCEND;
-    tree.scan(
-        descending ? tree.lastOf(request.keys(), wanted) : request.keys(),
-        pair -> {
-          budget.visit();
-          add.accept(pair);
-          return pairs.size() < wanted;
-        });
-    PairList found = budget.build(pairs, request.keysOnly(), descending, loader);
-    return new RangeResponse(revision, found, count > limit, count);
-  }
-
-  /** The fast path for single-key reads, which need no counting or sorting. */
-  private static RangeResponse one(
-      @Nullable KeyValue pair,
-      UnaryOperator<KeyValue> loader,
-      long revision,
-      RangeRequest request,
-      RequestBudget budget) {
-    if (pair == null || request.countOnly() || !isWithin(pair, request)) {
-      return new RangeResponse(revision, List.of(), false, pair == null ? 0 : 1);
-    }
-    budget.visit();
-    budget.addToList(pair, request.keysOnly());
-    if (budget.defersValues()) {
-      PairList.Builder only = new PairList.Builder();
-      only.add(pair);
-      return new RangeResponse(
-          revision, budget.build(only, request.keysOnly(), false, loader), false, 1);
-    }
-    return new RangeResponse(
-        revision, List.of(request.keysOnly() ? pair.withoutValue() : loader.apply(pair)), false, 1);
+    List<KeyValue> pairs =
+        list(view, (int) Math.min(limit, matches), scan, request.keysOnly(), budget);
+    return new RangeResponse(revision, pairs, matches > limit, count);
   }
 
   /**
-   * Returns the first pairs in the requested order. All matching pairs must be scanned unless they
-   * are requested in ascending key order or no order is given. Without an order, etcd takes the
-   * first limit + 1 keys and sorts only those.
+   * Returns the first pairs of a scan as the list of a response. The list is loaded, unless the
+   * budget {@linkplain RequestBudget#streaming streams} a response of its size.
+   *
+   * @param scan starts a scan of at least {@code size} pairs, which charges the given budget
+   */
+  static List<KeyValue> list(
+      RevisionView view,
+      int size,
+      Function<RequestBudget, Iterator<KeyValue>> scan,
+      boolean keysOnly,
+      RequestBudget budget) {
+    if (size == 0) {
+      return List.of();
+    }
+    List<KeyValue> pairs = new ArrayList<>();
+    for (Iterator<KeyValue> scanned = scan.apply(budget); pairs.size() < size; ) {
+      KeyValue pair = keysOnly ? scanned.next().withoutValue() : scanned.next();
+      if (!budget.tryAddToResponse(pair.sizeBytes())) {
+        return new PairList(
+            size,
+            isCanceled -> {
+              Iterator<KeyValue> again = scan.apply(RequestBudget.unlimited(isCanceled));
+              return keysOnly
+                  ? Stream.generate(again::next).map(KeyValue::withoutValue).iterator()
+                  : again;
+            },
+            view.store()::load);
+      }
+      pairs.add(pair);
+    }
+    if (!keysOnly) {
+      pairs.replaceAll(pair -> view.load(pair, budget));
+    }
+    return pairs;
+  }
+
+  private static long countMatches(
+      RevisionView view, RangeRequest request, long max, RequestBudget budget) {
+    Iterator<KeyValue> pairs = matching(view.ascending(request.keys(), budget), request);
+    long matches = 0;
+    for (; matches < max && pairs.hasNext(); matches++) {
+      pairs.next();
+    }
+    return matches;
+  }
+
+  /** Returns the pairs that pass the request's revision filters. */
+  private static Iterator<KeyValue> matching(Iterator<KeyValue> pairs, RangeRequest request) {
+    return new LookaheadIterator<>() {
+      @Override
+      protected @Nullable KeyValue advance() {
+        while (pairs.hasNext()) {
+          KeyValue pair = pairs.next();
+          if (isWithin(pair, request)) {
+            return pair;
+          }
+        }
+        return null;
+      }
+    };
+  }
+
+  /**
+   * Returns the first pairs in an order other than that of keys, for which all matching pairs must
+   * be scanned. Only if no direction and no filter is given, etcd takes the first limit + 1 keys
+   * and sorts those.
    */
   private static TopPairs best(
-      KeyIndex tree,
-      UnaryOperator<KeyValue> loader,
-      RangeRequest request,
-      long limit,
-      RequestBudget budget) {
-    boolean bounded = isBounded(request);
+      RevisionView view, RangeRequest request, long limit, RequestBudget budget) {
     boolean byValue = request.sortTarget() == SortTarget.VALUE;
-    boolean firstKeysSuffice =
-        request.sortTarget() == SortTarget.KEY
-            ? request.sortOrder() != SortOrder.DESCEND
-            : request.sortOrder() == SortOrder.NONE && !bounded;
+    boolean firstKeysSuffice = request.sortOrder() == SortOrder.NONE && !isBounded(request);
     TopPairs best = new TopPairs(order(request), byValue, limit, budget);
-    tree.scan(
-        request.keys(),
-        pair -> {
-          if (byValue) {
-            budget.visitAndCompareValue(pair);
-          } else {
-            budget.visit();
-          }
-          if (!bounded || isWithin(pair, request)) {
-            best.offer(byValue ? loader.apply(pair) : pair);
-          }
-          return !firstKeysSuffice || best.offered() <= limit;
-        });
+    Iterator<KeyValue> pairs = matching(view.ascending(request.keys(), budget), request);
+    while ((!firstKeysSuffice || best.offered() <= limit) && pairs.hasNext()) {
+      best.offer(byValue ? view.load(pairs.next(), budget) : pairs.next());
+    }
     return best;
   }
 

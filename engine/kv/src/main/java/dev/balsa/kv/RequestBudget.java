@@ -2,29 +2,52 @@ package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.codec.Command;
+import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
-import dev.balsa.kv.responses.PairList;
+import dev.balsa.kv.table.BlockingGuard;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
-import java.util.function.UnaryOperator;
 
 /**
- * Limits the keys that one request may visit, the size of its response, and the memory of its
- * changes. They are counted during execution, so an oversized request is rejected before it
- * consumes excessive time or memory. Each request has a separate budget. Not thread-safe.
+ * Limits the work of one request, the size of its response, and the memory that it holds. They are
+ * counted during execution, so an oversized request is rejected before it consumes excessive time
+ * or memory. Each request has a separate budget. Not thread-safe.
+ *
+ * <p>Work is counted in <em>visits</em>. One visit is the next key of a scan, and stands for at
+ * most a microsecond. Every step is priced as if it had to read tables, of which nothing is cached.
+ * The price thus depends only on the request and the contents of the store, and all members reject
+ * the same commands. The prices are part of the cluster level.
  */
 public final class RequestBudget {
-  /** The number of visited keys between cancellation checks. */
-  static final int KEYS_PER_CANCELLATION_CHECK = 1024;
+  /** The most visits of a command, which all other commands wait for. */
+  public static final long COMMAND_VISITS_MAX = 2_000_000;
 
-  /** Comparing this many bytes of a value counts as visiting one more key. */
-  static final int COMPARED_BYTES_PER_KEY = 1024;
+  /** The visits of a search for a key, which reads a few blocks of each key table. */
+  public static final int LOOKUP_VISITS = 50;
 
-  /** The size of a response up to which its values are loaded before it is returned. */
-  static final int LOADED_BYTES_MAX = 256 << 10;
+  /** The visits of reading a value or a replaced version, from a block that is not the next one. */
+  public static final int LOAD_VISITS = 16;
+
+  /** Each this many bytes of a key or value add a visit, or a lookup for the key of a lookup. */
+  static final int BYTES_PER_VISIT = 1024;
+
+  /** After each this many visits, a read checks that it is still wanted, and that it may block. */
+  public static final int VISITS_PER_CHECK = 4096;
+
+  /** The size of a response above which {@link #streaming} applies. */
+  public static final int LOADED_BYTES_MAX = 256 << 10;
+
+  /** The scans of a request that may overlap earlier ones at the usual price. */
+  private static final int REPEATED_SCANS_MAX = 8;
+
+  /** The visits for each key of a further overlapping scan; see {@link #startScan}. */
+  private static final int REPEATED_KEY_VISITS = 200;
 
   /** The memory of a change in the history and in the trees, without its key and value. */
   private static final int CHANGE_BYTES = 400;
@@ -37,31 +60,35 @@ public final class RequestBudget {
    */
   private static final int SINGLE_KEY_ITEMS = 3;
 
-  private final long visitedKeysMax;
   private final long responseBytesMax;
   private final BooleanSupplier isCanceled;
+
+  /** Disjoint ranges, by their first keys. */
+  private final NavigableMap<Bytes, KeyRange> scanned = new TreeMap<>();
+
+  private int repeatedScans;
+  private long visitsMax;
   private long memoryQuotaBytes = Long.MAX_VALUE;
   private long loadedBytesMax = Long.MAX_VALUE;
   private LongConsumer beforeHolding = bytes -> {};
-  private long deferredBytes;
+  private long visits;
+  private long nextCheck = VISITS_PER_CHECK;
   private long heldBytes;
   private long heldItems;
-  private long visitedKeys;
-  private long polls;
-  private boolean isOfCommand;
+  private long changedBytes;
+  private boolean isStreamed;
   private long responseBytes;
-  private long nextCancellationCheck = KEYS_PER_CANCELLATION_CHECK;
 
   /**
-   * Creates an unused budget.
+   * Creates the budget of a read.
    *
-   * @param visitedKeysMax see {@link StoreLimits#visitedKeysMax()}
-   * @param responseBytesMax see {@link StoreLimits#responseBytesMax()}
-   * @param isCanceled returns whether the request has completed or been canceled; polled every
-   *     1,024 keys. If it returns true, execution stops with a {@link CancellationException}
+   * @param visitsMax see {@link StoreLimits#visitedKeysMax()}
+   * @param responseBytesMax the maximum sum of {@link KeyValue#sizeBytes} of the returned pairs
+   * @param isCanceled returns whether the request has completed or been canceled; polled every few
+   *     milliseconds. If it returns true, execution stops with a {@link CancellationException}
    */
-  public RequestBudget(long visitedKeysMax, long responseBytesMax, BooleanSupplier isCanceled) {
-    this.visitedKeysMax = visitedKeysMax;
+  public RequestBudget(long visitsMax, long responseBytesMax, BooleanSupplier isCanceled) {
+    this.visitsMax = visitsMax;
     this.responseBytesMax = responseBytesMax;
     this.isCanceled = isCanceled;
   }
@@ -72,117 +99,139 @@ public final class RequestBudget {
         command.waiterId() != 0
             ? Long.MAX_VALUE
             : Math.min(command.responseBytesMax(), StoreLimits.RESPONSE_BYTES_MAX);
-    var budget = new RequestBudget(command.visitedKeysMax(), responseBytesMax, () -> false);
-    budget.isOfCommand = true;
+    long visitsMax = Math.min(command.visitedKeysMax(), COMMAND_VISITS_MAX);
+    var budget = new RequestBudget(visitsMax, responseBytesMax, () -> false);
     budget.memoryQuotaBytes =
         Math.min(command.memoryQuotaBytes(), before.control().memoryQuotaBytes());
-    return command.waiterId() != 0 ? budget.deferringValues(bytes -> {}) : budget;
+    return command.waiterId() != 0 ? budget.streaming(bytes -> {}) : budget;
+  }
+
+  /** Returns the budget of a read whose entire response is returned on the member's heap. */
+  public static RequestBudget of(StoreLimits limits) {
+    long bytesMax = Math.max(limits.memoryQuotaBytes(), StoreLimits.RESPONSE_BYTES_MAX);
+    return new RequestBudget(limits.visitedKeysMax(), bytesMax, () -> false);
+  }
+
+  /** Returns a budget without limits. */
+  public static RequestBudget unlimited() {
+    return unlimited(() -> false);
+  }
+
+  /** Returns a budget without limits, for a read that can be canceled. */
+  static RequestBudget unlimited(BooleanSupplier isCanceled) {
+    return new RequestBudget(Long.MAX_VALUE, Long.MAX_VALUE, isCanceled);
   }
 
   /**
-   * Lets the lists of a response above 256 KiB load each value from its table whenever it is
-   * accessed, so that the response needs memory only for its keys.
+   * Lets a response above 256 KiB contain a {@link PairList}, which reads its pairs from the view
+   * while the caller iterates. Those reads are not charged.
    *
-   * @param listener receives each new {@link #heldBytes}, before any of the values are loaded. It
+   * @param listener receives the memory that the request needs, in bytes, before it is filled. It
    *     may throw an exception to stop the request
    * @return this budget
    */
-  public RequestBudget deferringValues(LongConsumer listener) {
+  public RequestBudget streaming(LongConsumer listener) {
     loadedBytesMax = LOADED_BYTES_MAX;
     beforeHolding = listener;
     return this;
   }
 
-  /** Returns the size of the largest value that the response loads on access, or 0 if none. */
-  public long deferredBytes() {
-    return deferredBytes;
+  /** Returns the visits that have been charged. */
+  public long visits() {
+    return visits;
   }
 
-  /** Returns the memory that the request keeps, as if it shared none with the store, in bytes. */
-  public long heldBytes() {
-    return heldBytes;
+  /** Returns the memory that the response keeps, as if it shared none with the store, in bytes. */
+  public long responseHeapBytes() {
+    return heldBytes - changedBytes;
   }
 
-  /** Returns a budget without limits. */
-  public static RequestBudget unlimited() {
-    return new RequestBudget(Long.MAX_VALUE, Long.MAX_VALUE, () -> false);
+  void removeLimitOnVisits() {
+    visitsMax = Long.MAX_VALUE;
   }
 
   /**
-   * Counts a visited key.
+   * Returns the visits for each key of a scan that starts now.
+   *
+   * <p>A scan also passes over deleted keys until a merge drops them. They cannot be charged,
+   * because members merge at different times. Passing over them a few times is cheap, but a request
+   * that keeps scanning the same keys pays as if a long run of deleted ones preceded each.
+   */
+  int startScan(KeyRange keys) {
+    Map.Entry<Bytes, KeyRange> before = scanned.floorEntry(keys.from());
+    Bytes after = scanned.higherKey(keys.from());
+    if ((before != null && before.getValue().contains(keys.from()))
+        || (after != null && keys.contains(after))) {
+      return ++repeatedScans > REPEATED_SCANS_MAX ? REPEATED_KEY_VISITS : 1;
+    }
+    scanned.put(keys.from(), keys);
+    return 1;
+  }
+
+  /** Charges a number of searches for a key. */
+  void lookUp(Bytes key, int times) {
+    visit((long) times * LOOKUP_VISITS * (1 + key.length() / BYTES_PER_VISIT));
+  }
+
+  /** Charges reading data of the given size from anywhere in a table. */
+  void load(int bytes) {
+    visit(LOAD_VISITS + bytes / BYTES_PER_VISIT);
+  }
+
+  /**
+   * Charges visits.
    *
    * @throws KvException if the limit is exceeded
    * @throws CancellationException if the request was canceled
+   * @throws dev.balsa.kv.table.WouldBlockException if the request is too long for this thread
    */
-  void visit() {
-    visit(1);
-  }
-
-  /** Counts a visited pair whose value is compared. */
-  void visitAndCompareValue(KeyValue pair) {
-    visit(1 + pair.valueLength() / COMPARED_BYTES_PER_KEY);
-  }
-
-  void visit(long keys) {
-    visitedKeys += keys;
-    if (visitedKeys > visitedKeysMax) {
+  void visit(long count) {
+    visits += count;
+    if (visits > visitsMax) {
       throw new KvException(KvError.TOO_MANY_KEYS);
     }
-    if (visitedKeys >= nextCancellationCheck) {
-      nextCancellationCheck = visitedKeys + KEYS_PER_CANCELLATION_CHECK;
-      checkCanceled();
-    }
-  }
-
-  /** Counts work that was charged in advance toward the next cancellation check. */
-  void poll() {
-    if (++polls % KEYS_PER_CANCELLATION_CHECK == 0) {
-      checkCanceled();
-    }
-  }
-
-  private void checkCanceled() {
-    if (isCanceled.getAsBoolean()) {
-      throw new CancellationException("the request was canceled or has already completed");
+    if (visits >= nextCheck) {
+      nextCheck = visits + VISITS_PER_CHECK;
+      BlockingGuard.check();
+      if (isCanceled.getAsBoolean()) {
+        throw new CancellationException("the request was canceled or has already completed");
+      }
     }
   }
 
   /**
-   * Counts a pair toward the response size.
+   * Counts a pair toward the response, unless it should be {@linkplain #streaming streamed}.
+   *
+   * @return false if the pair was not counted
+   * @throws KvException if the response becomes too large
+   */
+  boolean tryAddToResponse(long bytes) {
+    if (isStreamed || responseBytes + bytes > loadedBytesMax) {
+      isStreamed = true;
+      return false;
+    }
+    addToResponse(bytes);
+    return true;
+  }
+
+  /**
+   * Counts a pair with the given {@link KeyValue#sizeBytes} toward the response.
    *
    * @throws KvException if the response becomes too large
    */
-  void addToResponse(KeyValue pair) {
-    responseBytes += pair.sizeBytes();
-    checkResponseSize(responseBytes);
-    hold(pair.sizeBytes());
-  }
-
-  /** Like {@link #addToResponse}, for a pair of a list that {@link #build} completes. */
-  void addToList(KeyValue pair, boolean keyOnly) {
-    long keyBytes = pair.sizeBytes() - pair.valueLength();
-    long bytes = keyOnly ? keyBytes : pair.sizeBytes();
+  void addToResponse(long bytes) {
     responseBytes += bytes;
     checkResponseSize(responseBytes);
-    hold(defersValues() ? keyBytes : bytes);
+    hold(bytes);
   }
 
-  boolean isOfCommand() {
-    return isOfCommand;
+  boolean isStreamed() {
+    return isStreamed;
   }
 
-  boolean defersValues() {
-    return responseBytes > loadedBytesMax;
-  }
-
-  PairList build(
-      PairList.Builder pairs, boolean keysOnly, boolean reversed, UnaryOperator<KeyValue> loader) {
-    if (keysOnly || !defersValues()) {
-      return pairs.build(keysOnly, reversed, loader);
-    }
-    PairList list = pairs.buildDeferred(reversed, loader);
-    deferredBytes = Math.max(deferredBytes, PairList.deferredBytes(list));
-    return list;
+  /** Returns the size of the part of the response that is not streamed. */
+  long responseBytes() {
+    return responseBytes;
   }
 
   /** See {@link StoreLimits#memoryQuotaBytes()}. */
@@ -197,7 +246,9 @@ public final class RequestBudget {
 
   /** Counts a put, or a deletion with a value length of 0, toward the memory quota. */
   void change(Bytes key, int valueLength) {
-    hold(changeBytes(1, key.length()) + valueLength);
+    long bytes = changeBytes(1, key.length()) + valueLength;
+    changedBytes += bytes;
+    hold(bytes);
   }
 
   /** Rejects a command early if it cannot make this many changes even with the smallest keys. */
@@ -206,7 +257,17 @@ public final class RequestBudget {
   }
 
   /**
-   * Counts a pair or change that a command keeps on the heap until it completes.
+   * Checks that a sort may keep the given pairs, and that they can fit in the response.
+   *
+   * @throws KvException if the response would be too large even with the smallest pairs
+   */
+  void expectPairs(int pairs, long dataBytes) {
+    checkResponseSize(responseBytes + (long) pairs * KeyValue.OVERHEAD_BYTES);
+    checkMemory(heldItems + pairs, heldBytes + dataBytes + (long) pairs * KeyValue.OVERHEAD_BYTES);
+  }
+
+  /**
+   * Counts a pair or change that a request keeps on the heap until it completes.
    *
    * @throws KvException if the memory quota is exceeded
    */
@@ -220,20 +281,6 @@ public final class RequestBudget {
       throw new KvException(KvError.WRITE_TOO_LARGE);
     }
     beforeHolding.accept(bytes);
-  }
-
-  long responseBytes() {
-    return responseBytes;
-  }
-
-  /**
-   * Checks that the given number of additional pairs can fit in the response.
-   *
-   * @throws KvException if the response would be too large even with the smallest pairs
-   */
-  void expectPairs(int pairs, long dataBytes) {
-    checkResponseSize(responseBytes + (long) pairs * KeyValue.OVERHEAD_BYTES);
-    checkMemory(heldItems + pairs, heldBytes + dataBytes + (long) pairs * KeyValue.OVERHEAD_BYTES);
   }
 
   private void checkResponseSize(long bytes) {

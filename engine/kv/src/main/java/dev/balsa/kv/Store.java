@@ -17,8 +17,8 @@ import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.ResponseOp;
-import dev.balsa.kv.responses.ResponseWaiters;
 import dev.balsa.kv.table.BlockCache;
+import dev.balsa.kv.table.BlockingGuard;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.files.CorruptFileException;
@@ -33,6 +33,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -104,9 +105,13 @@ public final class Store implements StateMachine {
       StoreView after = done.after();
       response = done.response();
       if (command.waiterId() != 0
-          && budget.responseBytes() > ResponseWaiters.INLINE_BYTES_MAX
+          && (budget.isStreamed() || budget.responseBytes() > ResponseWaiters.INLINE_BYTES_MAX)
           && response instanceof ResponseOp large) {
-        response = waiters.deliver(command.waiterId(), large);
+        response =
+            waiters.deliver(
+                command.waiterId(),
+                new ResponseWaiters.Delivery(
+                    large, budget.responseHeapBytes(), budget.isStreamed() ? view : null));
       }
       CommandObserver current = observer;
       if (current != null) {
@@ -280,27 +285,36 @@ public final class Store implements StateMachine {
   }
 
   /**
-   * Runs a short read on the current view, and repeats it like {@link #readPinned} if one of the
-   * view's tables is deleted meanwhile. May block.
+   * Runs a read without blocking the calling thread. A short read of memory and the cache runs
+   * immediately, on the given view. Any other one starts again on a reader, as by {@link
+   * #read(Function)}; the latest view is as fresh as any earlier one, and a read that waits for a
+   * thread retains none. An exception is thrown on the thread that runs the read.
+   *
+   * @param read may run more than once, so it must have no effect before its last access to the
+   *     view
+   * @param then receives the result, on the thread that has computed it
+   */
+  public <T> void read(
+      StoreView from, Function<StoreView, T> read, Executor readers, Consumer<T> then) {
+    BlockingGuard.tryWithoutBlocking(() -> read.apply(from))
+        .ifPresentOrElse(then, () -> readers.execute(() -> then.accept(read(read))));
+  }
+
+  /**
+   * Runs a read on the current view. May block. If one of the view's tables is deleted meanwhile,
+   * the read starts again with a pin on the latest view, which most reads are too short to need.
+   *
+   * @throws DeletedFileException only if a snapshot that is being restored has replaced the tables
    */
   public <T extends @Nullable Object> T read(Function<StoreView, T> read) {
     try {
       return read.apply(view);
     } catch (DeletedFileException outdated) {
-      return readPinned(read);
-    }
-  }
-
-  /**
-   * Runs a read on the current view, whose tables are not deleted meanwhile. May block.
-   *
-   * @throws DeletedFileException only if a snapshot that is being restored has replaced them
-   */
-  public <T extends @Nullable Object> T readPinned(Function<StoreView, T> read) {
-    StoreView current = view;
-    StateFiles.Pin pin = current.pin();
-    try (pin) {
-      return read.apply(current);
+      StoreView latest = view;
+      StateFiles.Pin pin = latest.pin();
+      try (pin) {
+        return read.apply(latest);
+      }
     }
   }
 

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * @param responseBytesMax the maximum size of a response that every member encodes, as measured by
  *     {@link KeyValue#sizeBytes}. A command that exceeds it is rejected entirely, unless it has a
  *     {@linkplain Store#waiters waiter}. 0 to 16 MiB; the default is 4 MiB
- * @param visitedKeysMax the maximum number of keys that one request may read or compare. Each KiB
- *     of a compared value counts as one more key. 1 to 2^31; the default is 1,000,000, which takes
- *     a few tenths of a second
+ * @param visitedKeysMax the maximum work of one request, as the number of keys that it could scan
+ *     instead; {@link RequestBudget} has the prices. 1 to 2^31; the default is 15,000,000. A
+ *     command is also limited to {@link RequestBudget#COMMAND_VISITS_MAX}
  * @param historyBytesMax the maximum memory for past revisions, beyond which a write compacts the
  *     oldest ones. 0 to 2^50; the default is 64 MiB. History also shrinks to free space for pairs
  *     and leases, down to 1/16 of the quota, and never causes a rejection. With {@link
@@ -73,7 +73,7 @@ public record StoreLimits(
   private static final int MIB = 1 << 20;
 
   private static final int RESPONSE_BYTES_DEFAULT = 4 * MIB;
-  private static final long VISITED_KEYS_DEFAULT = 1_000_000;
+  private static final long VISITED_KEYS_DEFAULT = 15_000_000;
   private static final long HISTORY_BYTES_DEFAULT = 64L * MIB;
   private static final long MEMORY_QUOTA_BYTES_DEFAULT = 256L * MIB;
 

@@ -4,6 +4,7 @@ import dev.balsa.kv.history.ChangeTables;
 import dev.balsa.kv.history.Cleaner;
 import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.keys.KeyMerge;
+import dev.balsa.kv.keys.VersionSpill;
 import dev.balsa.kv.table.TableName.Kind;
 import dev.balsa.kv.table.TableSet;
 import dev.balsa.kv.table.TableSettings;
@@ -31,6 +32,8 @@ final class StoreTables implements FileState {
 
   /** The approximate size of a lease in a snapshot's stream. */
   private static final int STREAM_BYTES_PER_LEASE = 40;
+
+  private static final List<Kind> MERGED_KINDS = List.of(Kind.KEYS, Kind.LEASED, Kind.VERSIONS);
 
   private final TableSettings settings;
   private final Supplier<StoreView> current;
@@ -128,9 +131,10 @@ final class StoreTables implements FileState {
     if (!needsTables(view)) {
       return Need.NOTHING;
     }
-    int keyTables = Math.max(view.tree().tableCount(), view.leases().attachments().tableCount());
-    if (keyTables >= KeyMerge.TABLES_MAX) {
-      return Need.PAUSE;
+    for (Kind kind : MERGED_KINDS) {
+      if (view.tables().of(kind).size() >= KeyMerge.TABLES_MAX) {
+        return Need.PAUSE;
+      }
     }
     if (view.appliedIndex() == restoredIndex) {
       return Need.NOTHING;
@@ -172,13 +176,14 @@ final class StoreTables implements FileState {
     if (!durable.hasTables()) {
       return null;
     }
-    FileJob job = KeyMerge.next(durable.tree(), running, settings);
-    if (job == null) {
-      job = KeyMerge.next(durable.leases().attachments(), running, settings);
+    for (Kind kind : MERGED_KINDS) {
+      long revisionMin = kind == Kind.VERSIONS ? durable.compactRevision() + 1 : 0;
+      FileJob merge = KeyMerge.next(durable.tables().of(kind), revisionMin, running, settings);
+      if (merge != null) {
+        return merge;
+      }
     }
-    return job != null
-        ? job
-        : cleaner.next(durable.history(), durable.pairBytes(), durable.tree(), running);
+    return cleaner.next(durable.history(), durable.pairBytes(), durable.tree(), running);
   }
 
   @Override
@@ -199,6 +204,7 @@ final class StoreTables implements FileState {
       parts.add(frozen.history().spill(through, KeyIndex.of(frozen.tree().inMemory()), settings));
       parts.add(frozen.tree().spill(settings.newName(Kind.KEYS, after + 1, through), settings));
       parts.add(attachments.spill(settings.newName(Kind.LEASED, after + 1, through), settings));
+      parts.add(new VersionSpill(frozen.history(), through, settings));
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.QuotaRequest;
@@ -29,7 +30,6 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -169,18 +169,6 @@ public final class StoreView implements FrozenState {
   /** Returns the size of the pairs and changes that this view keeps on the heap, in bytes. */
   public long heapBytes() {
     return hasTables() ? tree.writtenBytes() + leases().attachments().writtenBytes() : sizeBytes();
-  }
-
-  /**
-   * Returns an upper bound for the tree nodes that the pairs at a past revision do not share with
-   * this view, in bytes. With tables, it excludes what {@link #at} counts in its budget.
-   */
-  public long nodeBytesSince(long oldRevision) {
-    if (hasTables()) {
-      return (long) tree.inMemory().size() * NODE_BYTES_PER_KEY;
-    }
-    long changes = history.countFrom(oldRevision + 1);
-    return Math.min(changes * NODE_BYTES_PER_CHANGE, (keyCount() + changes) * NODE_BYTES_PER_KEY);
   }
 
   /** Returns the revision of the latest write, or 1 before the first write. */
@@ -337,18 +325,23 @@ public final class StoreView implements FrozenState {
   }
 
   /**
-   * Returns the pairs at a past revision. The cost is about that of one put for each key written
-   * since.
+   * Returns the pairs at a revision, or the current ones if it is 0.
    *
-   * @param oldRevision the revision, or 0 or less for the current one
-   * @param keys the keys that the caller will read; the state of others is unspecified
-   * @throws KvException if the revision is compacted or in the future, or the budget is exceeded
+   * @throws KvException if the revision is compacted or in the future
    */
-  public RevisionView at(long oldRevision, KeyRange keys, RequestBudget budget) {
-    long wanted = oldRevision > 0 ? oldRevision : revision;
-    OldRevisions.check(this, wanted);
-    UnaryOperator<KeyValue> loader = hasTables() ? history::load : UnaryOperator.identity();
-    return new RevisionView(OldRevisions.undo(tree, history, wanted, keys, budget), loader, wanted);
+  RevisionView at(long wanted) {
+    if (wanted > revision) {
+      throw new KvException(KvError.FUTURE_REVISION);
+    }
+    if (wanted != 0 && wanted < etcdCompactRevision()) {
+      throw new KvException(KvError.COMPACTED);
+    }
+    return new RevisionView(this, tree, wanted == revision ? 0 : Math.max(0, wanted));
+  }
+
+  /** Returns the compaction revision as etcd represents it: -1 before the first compaction. */
+  long etcdCompactRevision() {
+    return compactRevision() == 0 ? -1 : compactRevision();
   }
 
   /** Returns the number of keys. */
@@ -418,10 +411,7 @@ public final class StoreView implements FrozenState {
    */
   public record Trial(Response response, StoreView after) {}
 
-  /**
-   * Returns the number of keys in a range. Callers can use it to move large reads off
-   * latency-sensitive threads.
-   */
+  /** Returns the number of keys in a range, in logarithmic time. */
   public long count(Bytes key, Bytes rangeEnd) {
     return tree.count(KeyRange.of(key, rangeEnd));
   }

@@ -41,6 +41,8 @@ final class TopPairs {
     if (last != null && order.compare(pair, last) >= 0) {
       return;
     }
+    // A kept pair is compared again in each sort.
+    budget.visit(1 + bytes(pair) / RequestBudget.BYTES_PER_VISIT);
     kept.add(pair);
     keptBytes += bytes(pair);
     budget.expectPairs((int) Math.min(kept.size(), limit), keptBytes);
@@ -74,9 +76,7 @@ final class TopPairs {
 
   List<KeyValue> sorted() {
     sortAndTrim();
-    if (keepsValues) {
-      budget.hold(keptBytes);
-    }
+    budget.hold(keptBytes + (long) kept.size() * KeyValue.OVERHEAD_BYTES);
     return kept;
   }
 }

@@ -1,7 +1,6 @@
 package dev.balsa.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.CompactionRequest;
@@ -10,14 +9,12 @@ import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.ErrorResponse;
-import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,7 +28,7 @@ class HistoryModelTest {
 
   private final Fixtures.Log log = new Fixtures.Log();
   private final Model model = new Model();
-  private final RecentViews recent = new RecentViews();
+  private final RecentCounts recent = new RecentCounts();
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
@@ -51,7 +48,7 @@ class HistoryModelTest {
       if (step % 8 == 0 && !old.key().isEmpty()) {
         Response expected = model.apply(old);
         assertThat(log.store.range(old)).isEqualTo(expected);
-        assertThat(recent.range(log.store.view(), old, RequestBudget.unlimited(), 0))
+        assertThat(recent.range(log.store.view(), old, RequestBudget.unlimited()))
             .isEqualTo(expected);
       }
       if (step % 500 == 0) {
@@ -83,10 +80,7 @@ class HistoryModelTest {
     assertThat(changes(view, 0)).isEqualTo(kept);
     assertThat(changes(view, revision))
         .isEqualTo(kept.stream().filter(change -> change.revision() >= revision).toList());
-    assertThat(
-            view.at(revision, EVERYTHING.keys(), RequestBudget.unlimited())
-                .range(EVERYTHING, RequestBudget.unlimited())
-                .kvs())
+    assertThat(view.range(EVERYTHING.at(revision)).kvs())
         .containsExactlyElementsOf(model.revisions.get(revision).values());
     assertThat(view.leases().all()).containsExactlyInAnyOrderElementsOf(model.leases.values());
     model
@@ -121,43 +115,6 @@ class HistoryModelTest {
                 Fixtures.command(
                     Fixtures.txn(Fixtures.put("a", ""), Fixtures.range("k3999", "").at(2)), small)))
         .isInstanceOf(TxnResponse.class);
-  }
-
-  @Test
-  void nextPageUsesCachedViewUntilItExpires() {
-    fill(1000);
-    long revision =
-        recent
-            .range(log.store.view(), EVERYTHING.withLimit(5), RequestBudget.unlimited(), 0)
-            .revision();
-    fill(1000);
-    RangeRequest next = Fixtures.range("k1005", "l").withLimit(5).at(revision);
-    Supplier<RangeResponse> cheaply =
-        () -> recent.range(log.store.view(), next, new RequestBudget(10, 1 << 20, () -> false), 0);
-    assertThat(cheaply.get()).isEqualTo(log.store.range(next));
-    recent.expire(log.store.view(), RecentViews.KEPT_NANOS);
-    assertThatThrownBy(cheaply::get).hasMessage(KvError.TOO_MANY_KEYS.text());
-  }
-
-  @Test
-  void recentViewsAreBoundedRangeSpecificAndEvictedOnCompaction() {
-    fill(20);
-    fill(100);
-    for (int revision = 20; revision < 80; revision++) {
-      for (RangeRequest request :
-          List.of(
-              Fixtures.range("k1005", "k1010").withLimit(1),
-              Fixtures.range("k1005", "l"),
-              Fixtures.range("k", "k1010"))) {
-        assertThat(
-                recent.range(log.store.view(), request.at(revision), RequestBudget.unlimited(), 0))
-            .isEqualTo(log.store.range(request.at(revision)));
-      }
-    }
-    assertThat(recent.size()).isEqualTo(RecentViews.VIEWS_MAX);
-    log.apply(new CompactionRequest(79));
-    recent.expire(log.store.view(), 0);
-    assertThat(recent.size()).isEqualTo(1);
   }
 
   private void fill(int keys) {

@@ -69,10 +69,9 @@ class MemoryQuotaTest {
   }
 
   @Test
-  void changesThatAWriteUndoesForAPastRevisionCount() {
+  void changesSinceAPastRevisionDoNotCount() {
     putKeys(10, 21, "", 0);
-    assertRejected(txn(put("a", ""), range("k", "l").at(1)), KvError.WRITE_TOO_LARGE);
-    succeed(txn(put("a", ""), range("k", "k15").at(1)));
+    succeed(txn(put("a", ""), range("k", "l").at(1)));
   }
 
   @Test

@@ -50,15 +50,22 @@ class RequestBudgetTest {
   }
 
   @Test
-  void rejectsTransactionWithManySorts() {
-    fill(2_000);
-    RequestOp slow = sorted(SortTarget.VALUE, SortOrder.ASCEND, 1);
-    List<RequestOp> ops = new ArrayList<>(Collections.nCopies(127, slow));
-    ops.add(put("x", "1"));
-    TxnRequest txn = new TxnRequest(List.of(), ops, List.of());
-    assertThat(within(127 * 2_001, txn)).isEqualTo(TOO_MANY);
-    assertThat(log.store.keyCount()).isEqualTo(2_000);
-    assertThat(within(127 * 2_001 + 1, txn)).isInstanceOf(TxnResponse.class);
+  void repeatedScansOfTheSameKeysCostMoreThanDisjointOnes() {
+    fill(12_700);
+    List<RequestOp> disjoint = new ArrayList<>(List.of(put("x", "1")));
+    for (int i = 0; i < 127; i++) {
+      disjoint.add(
+          range("k%04d".formatted(i), "k%04d".formatted(i + 1))
+              .sorted(SortTarget.MOD, SortOrder.ASCEND)
+              .withLimit(1));
+    }
+    List<RequestOp> repeated = new ArrayList<>(Collections.nCopies(127, disjoint.getLast()));
+    repeated.add(put("x", "1"));
+    assertThat(within(1_000_000, new TxnRequest(List.of(), repeated, List.of())))
+        .isEqualTo(TOO_MANY);
+    assertThat(log.store.keyCount()).isEqualTo(12_700);
+    assertThat(within(50_000, new TxnRequest(List.of(), disjoint, List.of())))
+        .isInstanceOf(TxnResponse.class);
   }
 
   @Test
@@ -73,11 +80,12 @@ class RequestBudgetTest {
             sorted(SortTarget.MOD, SortOrder.NONE, 0),
             sorted(SortTarget.KEY, SortOrder.DESCEND, 0),
             new TxnRequest(List.of(all), List.of(), List.of()))) {
-      assertThat(within(99, wide)).as("%s", wide).isEqualTo(TOO_MANY);
+      assertThat(within(149, wide)).as("%s", wide).isEqualTo(TOO_MANY);
     }
-    assertThat(within(1, range("k", "\0").counting())).isInstanceOf(RangeResponse.class);
-    assertThat(within(6, range("k", "\0").withLimit(5))).isInstanceOf(RangeResponse.class);
-    assertThat(within(1, Fixtures.delete("k", "\0"))).isInstanceOf(DeleteRangeResponse.class);
+    assertThat(within(100, range("k", "\0").counting())).isInstanceOf(RangeResponse.class);
+    assertThat(within(150 + 5 * 17, range("k", "\0").withLimit(5)))
+        .isInstanceOf(RangeResponse.class);
+    assertThat(within(100, Fixtures.delete("k", "\0"))).isInstanceOf(DeleteRangeResponse.class);
   }
 
   @Test
@@ -86,21 +94,19 @@ class RequestBudgetTest {
       log.apply(put("k" + i, "v".repeat(100 << 10) + i));
     }
     assertThat(within(1_000, sorted(SortTarget.VALUE, SortOrder.ASCEND, 1))).isEqualTo(TOO_MANY);
-    assertThat(within(1_011, sorted(SortTarget.VALUE, SortOrder.ASCEND, 1)))
+    assertThat(within(2_600, sorted(SortTarget.VALUE, SortOrder.ASCEND, 1)))
         .isInstanceOf(RangeResponse.class);
   }
 
-  /** The scan delays all other commands, so it counts more than that of a read. */
   @Test
-  void writeThatReadsPastRevisionScansFourChangesPerKey() {
-    fill(401);
+  void pastReadPaysOnlyForTheChangedKeysOfItsRange() {
+    fill(400);
     for (RangeRequest past : List.of(range("x", "").at(2), range("x", "y").at(2))) {
-      TxnRequest write = Fixtures.txn(put("a", ""), past);
-      assertThat(within(101, write)).as("%s", past).isEqualTo(TOO_MANY);
-      assertThat(within(102, write)).as("%s", past).isInstanceOf(TxnResponse.class);
-      RequestBudget ofRead = new RequestBudget(26, 1 << 20, () -> false);
-      assertThat(log.store.view().range(past, ofRead).count()).isZero();
+      assertThat(within(300, Fixtures.txn(put("a", ""), past))).isInstanceOf(TxnResponse.class);
     }
+    TxnRequest changed = Fixtures.txn(put("a", ""), range("k", "l").counting().at(2));
+    assertThat(within(300 + 399 * 16 - 1, changed)).isEqualTo(TOO_MANY);
+    assertThat(within(300 + 399 * 16, changed)).isInstanceOf(TxnResponse.class);
   }
 
   /**
@@ -120,7 +126,7 @@ class RequestBudgetTest {
         Store before = replay(commands);
         boolean allowed = false;
         Response expected = free.apply(request);
-        for (int keys = 1; keys <= 200; keys = keys * 2) {
+        for (int keys = 1; keys <= 10_000; keys = keys * 2) {
           Command command = Fixtures.command(request, Fixtures.limits(1 << 20, keys));
           Response actual =
               new Changes(before.view(), RequestBudget.of(command, before.view()))
@@ -150,10 +156,10 @@ class RequestBudgetTest {
     fill(10_000);
     AtomicInteger questions = new AtomicInteger();
     RequestBudget budget =
-        new RequestBudget(1 << 20, 1 << 30, () -> questions.incrementAndGet() == 3);
+        new RequestBudget(1 << 20, 1 << 30, () -> questions.incrementAndGet() == 2);
     assertThatExceptionOfType(CancellationException.class)
         .isThrownBy(() -> log.store.view().range(range("k", "\0"), budget));
-    assertThat(questions).hasValue(3);
+    assertThat(questions).hasValue(2);
   }
 
   @Test

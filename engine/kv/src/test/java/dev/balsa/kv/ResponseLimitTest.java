@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.ClusterLevel;
+import dev.balsa.kv.ResponseWaiters.Waiter;
 import dev.balsa.kv.codec.Origin;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.DeleteRangeRequest;
@@ -26,7 +27,6 @@ import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.PutSequentialResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
-import dev.balsa.kv.responses.ResponseWaiters.Waiter;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.kv.table.TableSettings;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ class ResponseLimitTest {
 
   @Test
   void previousPairsCountTowardLimit() {
-    StoreLimits limits = Fixtures.limits(1000, 100);
+    StoreLimits limits = Fixtures.limits(1000, 10_000);
     log.apply(put("a", "v".repeat(900)));
     DeleteRangeRequest delete = new DeleteRangeRequest(bytes("a"), KeyRange.NO_END, true);
     PutRequest replace = new PutRequest(bytes("a"), bytes("w"), 0, true, false, false);
@@ -89,8 +89,9 @@ class ResponseLimitTest {
       Bytes result = inMemory.store.apply(inMemory.entry(command));
       assertThat(other.store.apply(other.entry(command))).isEqualTo(result);
       assertThat(result.length()).isLessThan(50);
-      assertThat(unrelated.response()).isNull();
-      var responses = Objects.requireNonNull(waiter.response()).as(TxnResponse.class).responses();
+      assertThat(unrelated.delivery()).isNull();
+      var responses =
+          Objects.requireNonNull(waiter.delivery()).response().as(TxnResponse.class).responses();
       assertThat(responses.get(0).as(RangeResponse.class).kvs()).isEqualTo(stored);
       List<KeyValue> deleted = responses.get(1).as(DeleteRangeResponse.class).prevKvs();
       assertThat(deleted).isEqualTo(stored).last().isSameAs(stored.getLast());

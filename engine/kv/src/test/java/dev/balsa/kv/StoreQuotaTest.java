@@ -202,7 +202,7 @@ class StoreQuotaTest {
       apply(Fixtures.put("k" + i, "").withLease(i % 2 * 7L)).as(PutResponse.class);
     }
     apply(new AlarmRequest(AlarmRequest.Action.ACTIVATE, 3, Alarm.Type.NOSPACE));
-    limits = Fixtures.limits(0, 1).withStoreBytes(1).withHistoryBytes(0);
+    limits = Fixtures.limits(0, 100).withStoreBytes(1).withHistoryBytes(0);
     apply(new LeaseRevokeRequest(7)).as(Response.class);
     assertThat(apply(Fixtures.delete("k", "l")).as(DeleteRangeResponse.class).deleted())
         .isEqualTo(20);

@@ -14,9 +14,10 @@ import dev.balsa.kv.requests.RangeRequest.SortOrder;
 import dev.balsa.kv.requests.RangeRequest.SortTarget;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TakeRequest;
+import dev.balsa.kv.responses.PairList;
 import dev.balsa.kv.table.BlockCache;
+import dev.balsa.kv.table.BlockingGuard;
 import dev.balsa.kv.table.MemoryFiles;
-import dev.balsa.kv.table.TableReads;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.node.FileState.Need;
 import java.io.ByteArrayInputStream;
@@ -28,6 +29,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StoreTablesTest {
@@ -83,7 +85,7 @@ class StoreTablesTest {
     member = new TableMember(MemoryFiles.tinySettings(seed));
     TableMember other = new TableMember(MemoryFiles.tinySettings(-seed));
     for (int step = 0; step < 1200; step++) {
-      append(request(random, requests), Fixtures.limits(1 << 20, 5 + random.nextInt(100)));
+      append(request(random, requests), Fixtures.limits(1 << 20, 50 + random.nextInt(1500)));
       catchUp(member);
       switch (random.nextInt(20)) {
         case 0, 1, 2 -> member.freeze();
@@ -236,8 +238,9 @@ class StoreTablesTest {
   private long heldBytes(RangeRequest request) {
     AtomicLong most = new AtomicLong();
     RequestBudget budget =
-        RequestBudget.unlimited().deferringValues(bytes -> most.accumulateAndGet(bytes, Math::max));
-    assertThat(member.store.view().range(request, budget)).isEqualTo(inMemory.range(request));
+        RequestBudget.unlimited().streaming(bytes -> most.accumulateAndGet(bytes, Math::max));
+    assertThat(List.copyOf(member.store.view().range(request, budget).kvs()))
+        .isEqualTo(inMemory.range(request).kvs());
     return most.get();
   }
 
@@ -265,26 +268,29 @@ class StoreTablesTest {
   }
 
   @Test
-  void keysOfALeaseAreCountedBeforeTheyAreRead() {
-    apply(new LeaseGrantRequest(1, 60));
-    apply(Fixtures.put("k".repeat(10_000), "").withLease(1));
-    snapshot();
-    RequestBudget budget = RequestBudget.unlimited();
-
-    assertThat(member.store.view().leases().keys(1, budget)).hasSize(1);
-    assertThat(budget.heldBytes()).isGreaterThan(10_000);
-  }
-
-  @Test
-  void scanOfTheHistoryStopsWhenTheRequestIsCanceled() {
+  void scanOfChangedKeysStopsWhenTheRequestIsCanceled() {
     put(3000, 1);
     snapshot();
-    RequestBudget canceled = new RequestBudget(1000, 1000, () -> true);
+    RequestBudget canceled = RequestBudget.unlimited(() -> true);
+    assertThatThrownBy(() -> member.store.view().range(EVERYTHING.at(1), canceled))
+        .isInstanceOf(CancellationException.class);
+  }
 
-    for (RangeRequest absent : List.of(Fixtures.range("a", ""), Fixtures.range("a", "b"))) {
-      assertThatThrownBy(() -> member.store.view().range(absent.at(1), canceled))
-          .isInstanceOf(CancellationException.class);
-    }
+  @ParameterizedTest
+  @CsvSource({"NONE, 0", "NONE, 2500", "DESCEND, 0", "DESCEND, 2500"})
+  void largeRangeIsStreamedWithFixedMemory(SortOrder order, long revision) {
+    put(3000, 1);
+    snapshot();
+    apply(Fixtures.delete("k1", "k12"));
+    RangeRequest request = EVERYTHING.sorted(SortTarget.KEY, order).at(revision);
+    assertThat(heldBytes(request)).isLessThanOrEqualTo(RequestBudget.LOADED_BYTES_MAX);
+    assertThat(
+            member
+                .store
+                .view()
+                .range(request, RequestBudget.unlimited().streaming(bytes -> {}))
+                .kvs())
+        .isInstanceOf(PairList.class);
   }
 
   @Test
@@ -295,7 +301,7 @@ class StoreTablesTest {
 
     member.store.prefetch(entry.payload());
 
-    assertThat(TableReads.cachedOnly(() -> member.store.apply(entry)))
-        .isEqualTo(responses.getLast());
+    assertThat(BlockingGuard.tryWithoutBlocking(() -> member.store.apply(entry)))
+        .contains(responses.getLast());
   }
 }

@@ -27,7 +27,6 @@ import dev.balsa.server.metrics.WarningLog;
 import dev.balsa.server.migration.SnapshotService;
 import dev.balsa.server.rpc.CallGate;
 import dev.balsa.server.rpc.MethodTable;
-import dev.balsa.server.rpc.RangeCache;
 import dev.balsa.server.rpc.Readers;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
@@ -68,10 +67,9 @@ final class EtcdServices implements AutoCloseable {
     GrpcHealthService.addTo(methods, member.node());
     Readers readers = new Readers(member.store(), readerPool);
     StoreAccess store = new StoreAccess(member, settings, clientLimits.tracker(), readers);
-    StoreReads reads = new StoreReads(member, store, workers, readers);
+    StoreReads reads = new StoreReads(member, store, readers);
     new SnapshotService(store, reads).addTo(methods);
-    RangeCache ranges = new RangeCache(member.store(), memory, clientLimits.exempt());
-    new KvService(member, store, reads, ranges).addTo(methods);
+    new KvService(member, store, reads).addTo(methods);
     new SessionService(member, store, settings, clientLimits.tracker()).addTo(methods);
     new MaintenanceService(member, store).addTo(methods);
     ClusterService cluster =
@@ -87,7 +85,7 @@ final class EtcdServices implements AutoCloseable {
     closers.add(() -> member.store().removeResultListener(results));
     metrics = new MetricsService(member, clientLimits, etcd, certificates);
     new LeaseService(member, store, reads).addTo(methods);
-    LockContext locks = new LockContext(member, store, watches, workers, readers);
+    LockContext locks = new LockContext(member, store, watches, readers);
     closers.add(locks::close);
     new LockService(locks).addTo(methods);
     new ElectionService(locks).addTo(methods);

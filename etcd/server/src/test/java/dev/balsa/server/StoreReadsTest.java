@@ -44,7 +44,6 @@ class StoreReadsTest {
       new StoreReads(
           served.member(),
           new StoreAccess(served.member(), TestSettings.SERVER, limits.tracker(), readers),
-          workers,
           readers);
   private final List<String> completedOn = new CopyOnWriteArrayList<>();
 
@@ -60,7 +59,7 @@ class StoreReadsTest {
   }
 
   private void put(String key) {
-    served.cluster.await(served.local.propose(StaleMember.put(key, "x".repeat(100_000), 0)));
+    served.cluster.await(served.local.propose(StaleMember.put(key, "x".repeat(1_200_000), 0)));
   }
 
   private DirectCall start(StoreReads.Read<LazyMessage> read) {

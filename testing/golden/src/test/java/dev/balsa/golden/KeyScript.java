@@ -128,8 +128,8 @@ final class KeyScript {
     log.add("over the quota", put, Script.LIMITS.withStoreBytes(1));
     log.add("put the last number", PutRequest.of(utf8("q/9999999999999999"), NONE));
     log.add("append after the last number", new PutSequentialRequest(utf8("q/"), NONE));
-    log.add("large response", ALL, Script.limits(200, 1000));
-    log.add("many keys", ALL.sorted(SortTarget.VALUE, SortOrder.ASCEND), Script.limits(4096, 1));
+    log.add("large response", ALL, Script.limits(200, 100_000));
+    log.add("many keys", ALL.sorted(SortTarget.VALUE, SortOrder.ASCEND), Script.limits(4096, 160));
     log.add("add to text", new AddRequest(utf8("large"), 1));
     log.add("grant a lease twice", new LeaseGrantRequest(7, 60));
     log.add("long TTL", new LeaseGrantRequest(8, 9_000_000_001L));

@@ -17,7 +17,7 @@ import java.util.List;
 
 /** Builds a log whose entries have names. It depends on no default, because defaults may change. */
 final class Script {
-  static final StoreLimits LIMITS = limits(1 << 20, 1000);
+  static final StoreLimits LIMITS = limits(1 << 20, 100_000);
 
   final int level;
   final List<Entry> entries = new ArrayList<>();

@@ -13,8 +13,8 @@ import dev.balsa.kv.requests.Request;
  * @param visitedKeysMax see {@link dev.balsa.kv.StoreLimits#visitedKeysMax()}
  * @param historyBytesMax see {@link dev.balsa.kv.StoreLimits#historyBytesMax()}
  * @param memoryQuotaBytes see {@link dev.balsa.kv.StoreLimits#memoryQuotaBytes()}
- * @param waiterId the ID of the {@link dev.balsa.kv.responses.ResponseWaiters.Waiter} that receives
- *     a large response, which {@code responseBytesMax} then does not limit; or 0
+ * @param waiterId the ID of the {@link dev.balsa.kv.ResponseWaiters.Waiter} that receives a large
+ *     response, which {@code responseBytesMax} then does not limit; or 0
  * @param caller the requester's credentials
  * @param origin the connection on which the request arrived
  * @param request the request

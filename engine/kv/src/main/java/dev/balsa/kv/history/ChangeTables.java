@@ -130,11 +130,6 @@ public final class ChangeTables {
     return spans.subList(indexOf(revision), spans.size());
   }
 
-  /** Returns the change that wrote a pair that is still needed. */
-  Change changeOf(KeyValue pair) {
-    return ChangeCodec.read(entryOf(pair));
-  }
-
   KeyValue load(KeyValue pair) {
     return load(pair, entryOf(pair));
   }
@@ -220,30 +215,6 @@ public final class ChangeTables {
           entry = at;
         }
         return ChangeCodec.read(at);
-      }
-    };
-  }
-
-  /** Returns the entries at and after a revision as they were written, newest first. */
-  ChangeCursor backwardTo(long revision) {
-    return new ChangeCursor() {
-      private final int firstIndex = indexOf(revision);
-      private int index = spans.size() - 1;
-      private @Nullable TableCursor entry;
-
-      @Override
-      public @Nullable Change next() {
-        for (; index >= firstIndex; index--) {
-          TableSpan span = spans.get(index);
-          TableCursor at = entry != null ? entry : span.table().cursorAt(Long.MAX_VALUE);
-          Change change = at.previous() ? ChangeCodec.read(at) : null;
-          if (change != null && change.revision() >= Math.max(revision, span.first())) {
-            entry = at;
-            return change;
-          }
-          entry = null;
-        }
-        return null;
       }
     };
   }

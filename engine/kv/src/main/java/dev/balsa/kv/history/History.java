@@ -1,15 +1,17 @@
 package dev.balsa.kv.history;
 
-import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.table.TableSet;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.node.FileJob;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +31,10 @@ public final class History {
 
   private static final int CHUNK = HistoryChunk.CHANGES_MAX;
 
-  /** The cost of a lookup in a table, in scanned changes. */
-  private static final int SCANNED_PER_LOOKUP = 32;
+  /** Chunks are indexed by key in runs of 1, 8 and 64, so that a past read searches few runs. */
+  private static final int RUN_CHUNKS_MAX = 64;
+
+  private static final int RUN_RATIO = 8;
 
   /** The memory for the marks of {@link #olderPairs}, in bytes. */
   public static final long MARK_BYTES_MAX = 32 << 20;
@@ -96,11 +100,6 @@ public final class History {
     return spilled.sizeBytes() + fullBytes + last.sizeBytes();
   }
 
-  /** Returns the number of retained changes at and after a revision. */
-  public long countFrom(long revision) {
-    return spilled.countFrom(revision) + end() - position(revision);
-  }
-
   /**
    * Returns the retained changes at and after a revision, oldest first. To detect missing changes,
    * check {@link #compactRevision} first.
@@ -117,25 +116,8 @@ public final class History {
         : new ChainedCursor(spilled.from(revision, sub), inMemory);
   }
 
-  /** Returns the retained changes at and after a revision, newest first. */
-  public ChangeCursor backwardTo(long revision) {
-    int first = position(revision);
-    ChangeCursor inMemory =
-        new ChangeCursor() {
-          private int position = end();
-
-          @Override
-          public @Nullable Change next() {
-            return position > first ? at(--position) : null;
-          }
-        };
-    return isInMemory(revision)
-        ? inMemory
-        : new ChainedCursor(inMemory, spilled.backwardTo(revision));
-  }
-
   /** Returns whether no retained change at or after a revision is in a table. */
-  public boolean isInMemory(long revision) {
+  private boolean isInMemory(long revision) {
     return revision > tablesRevision() || spilled.count() == 0;
   }
 
@@ -166,7 +148,7 @@ public final class History {
     }
     HistoryChunk[] more = Arrays.copyOf(full, full.length + 1);
     more[full.length] = grown;
-    return new History(spilled, more, HistoryChunk.EMPTY, start, fullBytes + grown.sizeBytes());
+    return new History(spilled, more, grown.successor(), start, fullBytes + grown.sizeBytes());
   }
 
   /**
@@ -214,49 +196,36 @@ public final class History {
   }
 
   /**
-   * Returns a key's pair at a revision that is not compacted, or null if it had none.
+   * Returns how the changes in memory after a revision have changed a range of keys. Each iterator
+   * is in key order and covers consecutive changes, and the oldest comes first.
    *
-   * @param current the key's current pair, if any, which must be newer than the revision
-   * @param onScan runs for each change that is read from a table, and may throw an exception
+   * <p>Whole chunks are searched in indexes that the first reader builds, so writes do not pay for
+   * them. At most two chunks, at the ends, are scanned.
+   *
+   * @param revision a revision that is not compacted
    */
-  public @Nullable KeyValue pairAt(
-      long revision, Bytes key, @Nullable KeyValue current, Runnable onScan) {
-    if (!isInMemory(revision + 1)) {
-      // Following the replaced pairs is fast for a rarely written key, and scanning for a busy one.
-      KeyValue newer = current;
-      if (current == null || current.modRevision() > tablesRevision()) {
-        newer = pairInMemoryAt(tablesRevision(), key);
-      }
-      ChangeCursor changes = spilled.from(revision + 1, 0);
-      for (long scanned = 0; ; scanned++) {
-        if (newer != null && newer.modRevision() <= revision) {
-          return newer;
-        } else if (newer != null && scanned % SCANNED_PER_LOOKUP == 0) {
-          newer = tables().changeOf(newer).before();
-        }
-        onScan.run();
-        Change change = changes.next();
-        if (change == null) {
-          break;
-        } else if (change.key().equals(key)) {
-          return change.before();
-        }
-      }
-    }
-    return pairInMemoryAt(revision, key);
-  }
-
-  /** Returns the pair that the first change to a key in memory after a revision replaced. */
-  private @Nullable KeyValue pairInMemoryAt(long revision, Bytes key) {
-    long keyHash = HistoryChunk.keyHash(key);
+  public List<Iterator<NetChange>> netChangesInMemory(long revision, KeyRange keys) {
+    List<Iterator<NetChange>> newestFirst = new ArrayList<>();
     int first = position(revision + 1);
-    for (int chunk = first / CHUNK; chunk <= full.length; chunk++) {
-      Change found = chunk(chunk).first(key, keyHash, Math.max(0, first - chunk * CHUNK));
-      if (found != null) {
-        return found.before();
+    for (int end = end(); end > first; ) {
+      int runEnd = end;
+      IntFunction<Change> changes = distance -> at(runEnd - distance);
+      SortedRun run;
+      if (end % CHUNK != 0 || end - first < CHUNK) {
+        end = Math.max(first, (end - 1) / CHUNK * CHUNK);
+        run = new SortedRun(changes, runEnd - end, keys);
+      } else {
+        HistoryChunk chunk = full[end / CHUNK - 1];
+        int chunks = RUN_CHUNKS_MAX;
+        while (!chunk.endsRun(chunks) || end - chunks * CHUNK < first) {
+          chunks /= RUN_RATIO;
+        }
+        end -= chunks * CHUNK;
+        run = chunk.run(chunks, changes);
       }
+      newestFirst.add(run.netChanges(changes, keys));
     }
-    return null;
+    return newestFirst.reversed();
   }
 
   /**

@@ -2,8 +2,12 @@ package dev.balsa.kv.history;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.table.BlockingGuard;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Up to {@link #CHANGES_MAX} consecutive changes of a {@link History}. Effectively immutable. */
@@ -15,12 +19,15 @@ final class HistoryChunk {
    */
 
   static final int CHANGES_MAX = 1024;
-  static final HistoryChunk EMPTY = new HistoryChunk(new Change[0], 0, 0);
+  static final HistoryChunk EMPTY = new HistoryChunk(0, new Change[0], 0, 0);
 
   private static final VarHandle SLOTS = MethodHandles.arrayElementVarHandle(Change[].class);
 
   private static final int INDEX_CELLS = 2 * CHANGES_MAX;
   private static final int SLOT_BITS = CHANGES_MAX - 1;
+
+  /** The number of chunks before this one, including those that compactions have dropped. */
+  private final long number;
 
   private final Change[] changes;
   private final int size;
@@ -35,7 +42,11 @@ final class HistoryChunk {
   /** The changes with the lowest and the highest key. Also built lazily. */
   private volatile Change @Nullable [] bounds;
 
-  private HistoryChunk(Change[] changes, int size, long sizeBytes) {
+  /** The runs that end with this chunk, by their number of chunks. Also built lazily. */
+  private volatile Map<Integer, SortedRun> runs = Map.of();
+
+  private HistoryChunk(long number, Change[] changes, int size, long sizeBytes) {
+    this.number = number;
     this.changes = changes;
     this.size = size;
     this.sizeBytes = sizeBytes;
@@ -60,7 +71,36 @@ final class HistoryChunk {
       System.arraycopy(changes, 0, grown, 0, size);
       grown[size] = change;
     }
-    return new HistoryChunk(grown, size + 1, sizeBytes + change.sizeBytes());
+    return new HistoryChunk(number, grown, size + 1, sizeBytes + change.sizeBytes());
+  }
+
+  /** Returns the empty chunk that follows this one. */
+  HistoryChunk successor() {
+    return new HistoryChunk(number + 1, EMPTY.changes, 0, 0);
+  }
+
+  /** Returns whether this is the last of an aligned group of chunks of the given size. */
+  boolean endsRun(int chunks) {
+    return (number + 1) % chunks == 0;
+  }
+
+  /**
+   * Returns the run of the given number of chunks that ends with this one, sorting it only once.
+   */
+  SortedRun run(int chunks, IntFunction<Change> runChanges) {
+    SortedRun run = runs.get(chunks);
+    if (run != null) {
+      return run;
+    }
+    BlockingGuard.check();
+    synchronized (this) {
+      Map<Integer, SortedRun> more = new HashMap<>(runs);
+      run =
+          more.computeIfAbsent(
+              chunks, size -> new SortedRun(runChanges, size * CHANGES_MAX, KeyRange.ALL));
+      runs = more;
+      return run;
+    }
   }
 
   /** Returns a copy in which the slots of changes before the revision are empty. */
@@ -79,7 +119,7 @@ final class HistoryChunk {
         keptBytes += kept[i].sizeBytes();
       }
     }
-    return new HistoryChunk(kept, size, keptBytes);
+    return new HistoryChunk(number, kept, size, keptBytes);
   }
 
   static long keyHash(Bytes key) {

@@ -20,27 +20,11 @@ record SpilledChanges(
         new ChangeTables(others), lastRevision, compactRevision, count, sizeBytes);
   }
 
-  long countFrom(long revision) {
-    if (revision > lastRevision || count == 0) {
-      return 0;
-    }
-    return revision <= compactRevision
-        ? count
-        : tables.from(revision).stream().mapToLong(span -> span.countFrom(revision)).sum();
-  }
-
   ChangeCursor from(long revision, int sub) {
-    return retained(
+    ChangeCursor written =
         revision < compactRevision
             ? tables.forward(compactRevision, 0)
-            : tables.forward(revision, sub));
-  }
-
-  ChangeCursor backwardTo(long revision) {
-    return retained(tables.backwardTo(Math.max(revision, compactRevision)));
-  }
-
-  private ChangeCursor retained(ChangeCursor written) {
+            : tables.forward(revision, sub);
     return () -> {
       Change change = written.next();
       return change != null && change.revision() == compactRevision ? change.compacted() : change;

@@ -22,6 +22,9 @@ record TableSpan(Table table, long first) {
   /** Returns the number of the span's entries at and after a revision. */
   long countFrom(long revision) {
     long from = Math.max(first, revision);
+    if (from > last()) {
+      return 0;
+    }
     return table.count()
         - (from == table.name().first() ? 0 : table.countBefore(ChangeCodec.address(from, 0)));
   }
@@ -29,6 +32,9 @@ record TableSpan(Table table, long first) {
   /** Returns the weight of the span's entries at and after a revision. */
   long weightFrom(long revision) {
     long from = Math.max(first, revision);
+    if (from > last()) {
+      return 0;
+    }
     return table.weight()
         - (from == table.name().first() ? 0 : table.weightBefore(ChangeCodec.address(from, 0)));
   }

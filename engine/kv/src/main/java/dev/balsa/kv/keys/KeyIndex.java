@@ -87,7 +87,8 @@ public final class KeyIndex implements Iterable<KeyValue> {
     }
   }
 
-  private Iterator<KeyValue> iterator(KeyRange range) {
+  /** Returns the pairs of a range in order. */
+  public Iterator<KeyValue> iterator(KeyRange range) {
     if (!range.isSingleKey()) {
       return new KeyIterator(this, range);
     }
@@ -104,9 +105,10 @@ public final class KeyIndex implements Iterable<KeyValue> {
   /** Returns an index with a pair, given the key's current pair. Needs no I/O. */
   public KeyIndex with(@Nullable KeyValue current, KeyValue pair) {
     Tree after = written.with(pair);
+    long bytes = pair.heapBytes() - (pair.hasValue() ? 0 : pair.valueLength());
     return current != null && after.size() > written.size()
-        ? changed(after, hidden.with(current.unloaded()), pair.heapBytes())
-        : changed(after, hidden, pair.heapBytes());
+        ? changed(after, hidden.with(current.unloaded()), bytes)
+        : changed(after, hidden, bytes);
   }
 
   /** Returns an index without one of its current pairs. Needs no I/O. */
@@ -134,11 +136,6 @@ public final class KeyIndex implements Iterable<KeyValue> {
   /** Returns the pairs that were written since the last spill. */
   public Tree inMemory() {
     return written;
-  }
-
-  /** Returns the number of tables. */
-  public int tableCount() {
-    return tables.newestFirst().size();
   }
 
   /** Returns a job that writes the changes since the last spill as one table, if there are any. */

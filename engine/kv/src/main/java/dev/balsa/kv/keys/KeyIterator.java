@@ -4,12 +4,10 @@ import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.tree.Tree;
-import java.util.Iterator;
-import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /** Iterates over a range of a {@link KeyIndex}, merging its memory and tables. Not thread-safe. */
-final class KeyIterator implements Iterator<KeyValue> {
+final class KeyIterator extends LookaheadIterator<KeyValue> {
   /**
    * The length of a run of deleted keys after which the next key is found by its rank. Otherwise
    * every take from a queue would read all elements that were consumed since the last merge.
@@ -28,7 +26,7 @@ final class KeyIterator implements Iterator<KeyValue> {
   /** The entry that was read from the cursor but not yet returned or skipped. */
   private MergingCursor.@Nullable Entry pending;
 
-  private @Nullable KeyValue next;
+  private int skippedKeysMax = SKIPPED_KEYS_MAX;
 
   KeyIterator(KeyIndex index, KeyRange range) {
     this.index = index;
@@ -40,27 +38,10 @@ final class KeyIterator implements Iterator<KeyValue> {
   }
 
   @Override
-  public boolean hasNext() {
-    if (next == null) {
-      next = advance();
-    }
-    return next != null;
-  }
-
-  @Override
-  public KeyValue next() {
-    KeyValue pair = next != null ? next : advance();
-    if (pair == null) {
-      throw new NoSuchElementException();
-    }
-    next = null;
-    return pair;
-  }
-
-  private @Nullable KeyValue advance() {
+  protected @Nullable KeyValue advance() {
     KeyValue recent = writtenRank < writtenEnd ? written.at(writtenRank) : null;
     for (int skipped = 1; ; skipped++) {
-      MergingCursor.Entry entry = peek();
+      MergingCursor.Entry entry = peekEntry();
       if (entry == null || (recent != null && recent.key().compareTo(entry.key()) <= 0)) {
         writtenRank += recent == null ? 0 : 1;
         return recent;
@@ -69,7 +50,9 @@ final class KeyIterator implements Iterator<KeyValue> {
       if (!entry.isDeletion() && !index.isHidden(entry.key())) {
         return KeyTables.decode(entry.key(), entry.payload());
       }
-      if (skipped == SKIPPED_KEYS_MAX) {
+      if (skipped == skippedKeysMax) {
+        // A search costs as much as hundreds of skips, which adds up if a scan meets many runs.
+        skippedKeysMax = 8 * SKIPPED_KEYS_MAX;
         long rank = index.rank(entry.key());
         KeyRange rest = new KeyRange(entry.key(), range.to());
         cursor = rank == index.rank(range.to()) ? null : cursorFrom(index.keyAt(rank, rest));
@@ -77,7 +60,7 @@ final class KeyIterator implements Iterator<KeyValue> {
     }
   }
 
-  private MergingCursor.@Nullable Entry peek() {
+  private MergingCursor.@Nullable Entry peekEntry() {
     if (pending == null && cursor != null) {
       MergingCursor.Entry entry = cursor.next();
       Bytes to = range.to();

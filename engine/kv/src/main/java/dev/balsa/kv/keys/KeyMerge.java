@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Merges adjacent tables of a {@link KeyIndex} into one, so that a lookup reads few tables. */
+/**
+ * Merges adjacent tables of a {@link KeyIndex}, or adjacent version tables, into one, so that a
+ * lookup reads few tables. It omits the entries that no read needs any longer.
+ */
 public final class KeyMerge implements FileJob {
   /** The number of tables in an index at which commands wait for merges. */
   public static final int TABLES_MAX = 12;
@@ -27,19 +30,25 @@ public final class KeyMerge implements FileJob {
   private @Nullable TableWriter writer;
   private long remainingBytes;
 
-  private KeyMerge(List<Table> newestFirst, TableSettings settings) {
+  private KeyMerge(List<Table> newestFirst, long revisionMin, TableSettings settings) {
     TableName oldest = newestFirst.getLast().name();
+    long first = Math.max(oldest.first(), revisionMin);
     this.newestFirst = newestFirst;
-    this.name =
-        settings.newName(oldest.kind(), oldest.first(), newestFirst.getFirst().name().last());
+    this.name = settings.newName(oldest.kind(), first, newestFirst.getFirst().name().last());
     this.settings = settings;
     this.remainingBytes = newestFirst.stream().mapToLong(Table::sizeBytes).sum();
   }
 
-  /** Returns a merge that is due and shares no table with a running job, or null. */
+  /**
+   * Returns a merge that is due and shares no table with a running job, or null.
+   *
+   * @param oldestFirst all tables of one kind
+   * @param revisionMin the oldest revision whose versions are needed, or 0 for tables of current
+   *     keys
+   */
   public static @Nullable KeyMerge next(
-      KeyIndex index, List<FileJob> running, TableSettings settings) {
-    List<Table> tables = index.tables().newestFirst();
+      List<Table> oldestFirst, long revisionMin, List<FileJob> running, TableSettings settings) {
+    List<Table> tables = oldestFirst.reversed();
     List<String> busy = new ArrayList<>();
     for (FileJob job : running) {
       if (job instanceof KeyMerge merge) {
@@ -54,18 +63,27 @@ public final class KeyMerge implements FileJob {
           && (end == first || tables.get(end).sizeBytes() < SIZE_RATIO * bytes)) {
         bytes += tables.get(end++).sizeBytes();
       }
-      if (end - first > 1) {
-        return new KeyMerge(tables.subList(first, end), settings);
+      if (end - first > 1
+          || (end > first && isMostlyBefore(tables.get(first).name(), revisionMin))) {
+        return new KeyMerge(tables.subList(first, end), revisionMin, settings);
       }
     }
     boolean stuck = tables.size() >= TABLES_MAX && busy.isEmpty();
-    return stuck ? new KeyMerge(tables.subList(0, 2), settings) : null;
+    return stuck ? new KeyMerge(tables.subList(0, 2), revisionMin, settings) : null;
+  }
+
+  private static boolean isMostlyBefore(TableName name, long revision) {
+    return revision > name.first() + (name.last() - name.first()) / 2;
   }
 
   @Override
   public boolean step(NewFiles out) throws IOException {
     if (cursor == null) {
-      cursor = new MergingCursor(newestFirst, Bytes.EMPTY);
+      List<Table> needed =
+          newestFirst.stream()
+              .filter(table -> !hasVersions() || table.name().last() >= name.first())
+              .toList();
+      cursor = new MergingCursor(needed, Bytes.EMPTY);
     }
     for (long left = settings.stepBytes(); left > 0; ) {
       MergingCursor.Entry entry = cursor.next();
@@ -75,18 +93,23 @@ public final class KeyMerge implements FileJob {
         }
         return false;
       }
+      long revision = hasVersions() ? VersionTables.revision(entry.key()) : 0;
       // A deletion with weight 0 deletes a key that no older table has.
-      if (!entry.isDeletion() || entry.weight() != 0) {
+      if (hasVersions() ? revision >= name.first() : !entry.isDeletion() || entry.weight() != 0) {
         if (writer == null) {
           writer = new TableWriter(out, name, settings);
         }
-        writer.add(entry.key(), entry.weight(), entry.payload(), Bytes.EMPTY);
+        writer.add(entry.key(), entry.weight(), entry.payload(), Bytes.EMPTY, revision);
       }
       int bytes = entry.key().length() + entry.payload().length();
       left -= bytes;
       remainingBytes = Math.max(0, remainingBytes - bytes);
     }
     return true;
+  }
+
+  private boolean hasVersions() {
+    return name.kind() == TableName.Kind.VERSIONS;
   }
 
   @Override

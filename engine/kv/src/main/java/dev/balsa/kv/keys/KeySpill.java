@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the part of a {@link KeyIndex} that is in memory as a table. */
 final class KeySpill implements FileJob {
-  private static final int ESTIMATED_ENTRY_BYTES = 64;
+  static final int ESTIMATED_ENTRY_BYTES = 64;
 
   private final Tree written;
   private final Tree hidden;

@@ -113,9 +113,12 @@ public final class KeyValue {
 
   /** Returns this pair without its loaded value. Its sizes and its hash remain the same. */
   public KeyValue unloaded() {
-    return hasValue()
-        ? unloaded(key(), valueLength, valueCrc, createRevision, modRevision, version, lease, sub)
-        : this;
+    return hasValue() ? unloadedWithKey(key()) : this;
+  }
+
+  /** Returns a pair with the given key, this pair's metadata, and no loaded value. */
+  public KeyValue unloadedWithKey(Bytes key) {
+    return unloaded(key, valueLength, valueCrc, createRevision, modRevision, version, lease, sub);
   }
 
   /**

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * or a cumulative weight. Thread-safe.
  *
  * <p>Every byte is verified before it is used. Methods of a table and of its cursors that read
- * throw {@link CorruptFileException}, {@link DeletedFileException} or {@link NotCachedException}.
+ * throw {@link CorruptFileException}, {@link DeletedFileException} or {@link WouldBlockException}.
  */
 public final class Table {
   private final TableName name;
@@ -85,7 +85,16 @@ public final class Table {
 
   /** Returns a cursor at the first entry at or after a key, or at the end. */
   public TableCursor cursor(Bytes from) {
+    return cursor(from, 0);
+  }
+
+  /**
+   * Like {@link #cursor(Bytes)}, but whenever the cursor leaves a block, it skips the blocks whose
+   * entries are all older than a revision. It still returns the older entries of other blocks.
+   */
+  public TableCursor cursor(Bytes from, long revisionMin) {
     TableCursor cursor = new TableCursor(this);
+    cursor.revisionMin = revisionMin;
     cursor.descendTo(from);
     cursor.leaveEndOfLeaf();
     return cursor;
@@ -141,7 +150,7 @@ public final class Table {
   }
 
   private byte[] readFile(long offset, int length) {
-    TableReads.check();
+    BlockingGuard.check();
     byte[] bytes = new byte[length];
     files.read(fileName, offset, ByteBuffer.wrap(bytes));
     return bytes;

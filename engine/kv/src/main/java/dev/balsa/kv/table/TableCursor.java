@@ -21,6 +21,9 @@ public final class TableCursor {
   private final int[] indexes;
   private long reads;
 
+  /** See {@link Table#cursor(Bytes, long)}. */
+  long revisionMin;
+
   TableCursor(Table table) {
     this.table = table;
     Block root = new Block(read(table.footer().root()));
@@ -38,22 +41,6 @@ public final class TableCursor {
   public void next() {
     indexes[0]++;
     leaveEndOfLeaf();
-  }
-
-  /** Moves to the previous entry. At the first entry, returns false and does not move. */
-  public boolean previous() {
-    int level = 0;
-    while (indexes[level] == 0) {
-      if (++level == blocks.length) {
-        return false;
-      }
-    }
-    indexes[level]--;
-    for (; level > 0; level--) {
-      enterChild(level);
-      indexes[level - 1] = blocks[level - 1].count() - 1;
-    }
-    return true;
   }
 
   /** Returns the entry's key, in an array that nothing else shares. */
@@ -135,25 +122,35 @@ public final class TableCursor {
   }
 
   void leaveEndOfLeaf() {
-    if (!isAtEnd()) {
-      return;
-    }
-    int level = 1;
-    while (level < blocks.length && indexes[level] == blocks[level].count() - 1) {
-      level++;
-    }
-    if (level < blocks.length) {
-      indexes[level]++;
-      for (; level > 0; level--) {
-        enterChild(level);
-        indexes[level - 1] = 0;
+    for (int level = 1; isAtEnd() && level < blocks.length; level++) {
+      int child = wantedChild(level, indexes[level] + 1);
+      if (child < blocks[level].count()) {
+        indexes[level] = child;
+        for (int parent = level; parent > 0; parent--) {
+          enterChild(parent);
+          indexes[parent - 1] = parent > 1 ? wantedChild(parent - 1, 0) : 0;
+        }
       }
     }
+  }
+
+  /** Returns the first child from an index on that is not too old, or the number of children. */
+  private int wantedChild(int level, int from) {
+    int child = from;
+    for (; revisionMin > 0 && child < blocks[level].count(); child++) {
+      ByteReader body = blocks[level].body(child);
+      body.varint("count");
+      if (body.varint("newest revision") >= revisionMin) {
+        break;
+      }
+    }
+    return child;
   }
 
   private void enterChild(int level) {
     ByteReader body = blocks[level].body(indexes[level]);
     body.varint("count");
+    body.varint("newest revision");
     blocks[level - 1] = new Block(read(Pointer.read(body)));
   }
 

@@ -19,7 +19,9 @@ public record TableName(Kind kind, long first, long last, long id) {
     /** The keys that are attached to leases, by lease ID and key. */
     LEASED,
     /** Changes and their values, by revision and sub-revision. */
-    CHANGES
+    CHANGES,
+    /** The metadata of the pairs that changes replaced, by key, revision and sub-revision. */
+    VERSIONS
   }
 
   /**

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The tables of one snapshot. Immutable. */
@@ -18,11 +19,15 @@ public final class TableSet {
           .thenComparingLong(table -> table.name().last());
 
   private final @Nullable StateFiles files;
-  private final List<Table> tables;
+  private final Map<TableName.Kind, List<Table>> tables;
 
   private TableSet(@Nullable StateFiles files, List<Table> tables) {
     this.files = files;
-    this.tables = tables;
+    this.tables =
+        tables.stream()
+            .collect(
+                Collectors.groupingBy(
+                    table -> table.name().kind(), Collectors.toUnmodifiableList()));
   }
 
   /**
@@ -32,14 +37,14 @@ public final class TableSet {
    */
   public TableSet with(StateFiles newFiles, BlockCache cache) {
     Map<String, Table> known = new HashMap<>();
-    tables.forEach(table -> known.put(table.fileName(), table));
+    tables.values().forEach(ofKind -> ofKind.forEach(table -> known.put(table.fileName(), table)));
     List<Table> listed = new ArrayList<>();
     for (String name : newFiles.names()) {
       Table table = known.get(name);
       listed.add(table == null ? new Table(name, newFiles, cache) : new Table(table, newFiles));
     }
     listed.sort(BY_REVISION);
-    return new TableSet(newFiles, List.copyOf(listed));
+    return new TableSet(newFiles, listed);
   }
 
   /** Returns whether this is {@link #NONE}. Another set may also be empty. */
@@ -47,9 +52,9 @@ public final class TableSet {
     return files == null;
   }
 
-  /** Returns a new list of the tables of a kind, ordered by their first and last revisions. */
+  /** Returns the tables of a kind, ordered by their first and last revisions. */
   public List<Table> of(TableName.Kind kind) {
-    return tables.stream().filter(table -> table.name().kind() == kind).toList();
+    return tables.getOrDefault(kind, List.of());
   }
 
   /** Prevents the deletion of the tables, as specified by {@link StateFiles#pin}. */

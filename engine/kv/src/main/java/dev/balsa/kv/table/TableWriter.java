@@ -17,7 +17,8 @@ public final class TableWriter {
   /*
    * The body of an entry:
    * - in a leaf: a length-prefixed payload, then 0 and the value, or 1 and a pointer to the value
-   * - in a branch: the number of leaf entries through this child, then a pointer to the child
+   * - in a branch: the number of leaf entries through this child, their newest revision in this
+   *   child, and a pointer to the child
    * The key in a branch is the shortest one that separates the child from its predecessor.
    */
 
@@ -26,6 +27,7 @@ public final class TableWriter {
     final Bytes separator;
     final Block.Builder block = new Block.Builder();
     long leafEntries;
+    long newestRevision;
 
     Level(Bytes separator) {
       this.separator = separator;
@@ -60,6 +62,16 @@ public final class TableWriter {
    * @throws IOException if the file cannot be written
    */
   public void add(Bytes key, long weight, Bytes payload, Bytes value) throws IOException {
+    add(key, weight, payload, value, 0);
+  }
+
+  /**
+   * Appends an entry that has a revision, by which {@link Table#cursor(Bytes, long)} skips blocks.
+   *
+   * @throws IOException if the file cannot be written
+   */
+  public void add(Bytes key, long weight, Bytes payload, Bytes value, long revision)
+      throws IOException {
     Check.that(key.compareTo(lastKey) > 0, "the keys of a table must ascend");
     if (isFull(0)) {
       flush(0, key.slice(0, Block.commonPrefixLength(lastKey, key) + 1));
@@ -72,8 +84,10 @@ public final class TableWriter {
     } else {
       write(value).write(body.octet(1));
     }
-    levels.getFirst().block.add(key, weight, body.written());
-    levels.getFirst().leafEntries++;
+    Level leaf = levels.getFirst();
+    leaf.block.add(key, weight, body.written());
+    leaf.leafEntries++;
+    leaf.newestRevision = Math.max(leaf.newestRevision, revision);
     lastKey = key;
   }
 
@@ -114,7 +128,9 @@ public final class TableWriter {
     }
     Level parent = levels.get(level + 1);
     parent.leafEntries += child.leafEntries;
-    ByteWriter body = pointer.write(new ByteWriter(24).varint(parent.leafEntries));
+    parent.newestRevision = Math.max(parent.newestRevision, child.newestRevision);
+    ByteWriter body =
+        pointer.write(new ByteWriter(32).varint(parent.leafEntries).varint(child.newestRevision));
     parent.block.add(child.separator, child.block.weight(), body.written());
   }
 

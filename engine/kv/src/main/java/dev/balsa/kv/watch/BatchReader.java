@@ -2,11 +2,9 @@ package dev.balsa.kv.watch;
 
 import dev.balsa.kv.history.Change;
 import dev.balsa.kv.history.History;
-import dev.balsa.kv.table.NotCachedException;
-import dev.balsa.kv.table.TableReads;
+import dev.balsa.kv.table.BlockingGuard;
 import dev.balsa.kv.watch.HistoryBatch.Query;
 import dev.balsa.kv.watch.HistoryBatch.Values;
-import dev.balsa.log.files.CorruptFileException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -71,11 +69,7 @@ final class BatchReader {
   }
 
   private static <T> @Nullable T ifCached(Supplier<T> read) {
-    try {
-      return TableReads.cachedOnly(read);
-    } catch (NotCachedException | CorruptFileException leftToReader) {
-      return null;
-    }
+    return BlockingGuard.tryWithoutBlocking(read).orElse(null);
   }
 
   /** Drops the remembered results, which would otherwise retain compacted changes. */

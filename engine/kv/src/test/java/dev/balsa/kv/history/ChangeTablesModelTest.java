@@ -17,7 +17,6 @@ import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -136,33 +135,17 @@ class ChangeTablesModelTest {
     long bytes = random.nextLong(expected.sizeBytes() + 2);
     assertThat(actual.size()).isEqualTo(expected.size());
     assertThat(actual.sizeBytes()).isEqualTo(expected.sizeBytes());
-    assertThat(actual.countFrom(revision)).isEqualTo(expected.countFrom(revision));
+
     for (long left : List.of(bytes, expected.sizeBytes() - expected.sizeBytesThrough(revision))) {
       assertThat(actual.revisionThatLeaves(left)).isEqualTo(expected.revisionThatLeaves(left));
     }
     assertThat(loaded(actual, actual.from(revision, sub)))
         .isEqualTo(loaded(expected, expected.from(revision, sub)));
-    assertThat(loaded(actual, actual.backwardTo(0)))
-        .isEqualTo(expected.stream(0).toList().reversed());
+    assertThat(loaded(actual, actual.from(0))).isEqualTo(expected.stream(0).toList());
     assertThat(member.pairs.values().stream().map(actual::load).toList())
         .isEqualTo(List.copyOf(model.pairs.values()));
-    for (int i = 0; i < KEYS; i++) {
-      Bytes key = Bytes.utf8("k" + i);
-      KeyValue current = member.pairs.get(key);
-      if (current == null || current.modRevision() > revision) {
-        KeyValue pair = actual.pairAt(revision, key, current, () -> {});
-        assertThat(pair == null ? null : actual.load(pair)).isEqualTo(replaced(revision, key));
-      }
-    }
-    checkOlderPairs(member, random.nextBoolean() ? 0 : revision, random.nextInt(200));
-  }
 
-  private @Nullable KeyValue replaced(long revision, Bytes key) {
-    return model.history.stream(revision + 1)
-        .filter(change -> change.key().equals(key))
-        .findFirst()
-        .map(Change::before)
-        .orElse(null);
+    checkOlderPairs(member, random.nextBoolean() ? 0 : revision, random.nextInt(200));
   }
 
   private void checkOlderPairs(Member member, long replacedAfter, long addressBytes) {

@@ -145,18 +145,6 @@ class ChangeTablesTest {
   }
 
   @Test
-  void oldPairOfARarelyWrittenKeyNeedsNoScan() {
-    member.put("rare", "old");
-    fill(1000);
-    member.put("rare", "new");
-    member.spill(member.freeze());
-    Bytes key = Bytes.utf8("rare");
-    KeyValue pair = member.history.pairAt(2, key, member.pairs.get(key), () -> {});
-    assertThat(pair).isNotNull().extracting(KeyValue::modRevision).isEqualTo(2L);
-    assertThat(member.files.reads()).isLessThan(15);
-  }
-
-  @Test
   void everyFlippedByteIsReported() {
     member.put("a", "short");
     member.put("a", "v".repeat(100));

@@ -56,7 +56,9 @@ class KeyIndexTest {
   }
 
   private void merge() {
-    for (FileJob job; (job = KeyMerge.next(index, List.of(), settings)) != null; ) {
+    for (FileJob job;
+        (job = KeyMerge.next(index.tables().newestFirst().reversed(), 0, List.of(), settings))
+            != null; ) {
       index = index.withTables(run(job));
       files.deleteUnlisted();
     }
@@ -105,7 +107,7 @@ class KeyIndexTest {
       put(i);
       spill(index);
       merge();
-      assertThat(index.tableCount()).isLessThanOrEqualTo(5);
+      assertThat(index.tables().newestFirst().size()).isLessThanOrEqualTo(5);
     }
     IntStream.range(0, 300).forEach(this::delete);
     spill(index);
@@ -120,14 +122,19 @@ class KeyIndexTest {
       put(i);
       spill(index);
     }
-    FileJob first = Objects.requireNonNull(KeyMerge.next(index, List.of(), settings));
-    assertThat(KeyMerge.next(index, List.of(first), settings)).isNull();
+    FileJob first =
+        Objects.requireNonNull(
+            KeyMerge.next(index.tables().newestFirst().reversed(), 0, List.of(), settings));
+    assertThat(KeyMerge.next(index.tables().newestFirst().reversed(), 0, List.of(first), settings))
+        .isNull();
     for (int i = 3; i < 5; i++) {
       put(i);
       spill(index);
     }
 
-    FileJob second = Objects.requireNonNull(KeyMerge.next(index, List.of(first), settings));
+    FileJob second =
+        Objects.requireNonNull(
+            KeyMerge.next(index.tables().newestFirst().reversed(), 0, List.of(first), settings));
 
     assertThat(second.replaced()).hasSize(2).doesNotContainAnyElementsOf(first.replaced());
   }

@@ -77,14 +77,11 @@ class TableTest {
     assertThat(readAll(table)).isEqualTo(rows);
     assertThat(table.count()).isEqualTo(count);
     assertThat(table.weight()).isEqualTo(weight(rows));
-    TableCursor backward = table.cursorAt(count);
-    assertThat(backward.isAtEnd()).isTrue();
-    for (int i = count - 1; i >= 0; i--) {
-      assertThat(backward.previous()).isTrue();
-      assertThat(Row.at(backward)).isEqualTo(rows.get(i)).isEqualTo(Row.at(table.cursorAt(i)));
-      assertThat(backward.position()).isEqualTo(i);
+    assertThat(table.cursorAt(count).isAtEnd()).isTrue();
+    for (int i = 0; i < count; i++) {
+      assertThat(Row.at(table.cursorAt(i))).isEqualTo(rows.get(i));
+      assertThat(table.cursorAt(i).position()).isEqualTo(i);
     }
-    assertThat(backward.previous()).isFalse();
     for (int i = 0; i < 2 * count + 5; i++) {
       Bytes key = i < count ? rows.get(i).key() : bytes(0, 8);
       List<Row> before = rows.stream().filter(row -> row.key().compareTo(key) < 0).toList();
@@ -140,11 +137,10 @@ class TableTest {
     Bytes key = write(50, 0).get(20).key();
     Table table = open(new BlockCache(1 << 20));
 
-    assertThatThrownBy(() -> TableReads.cachedOnly(() -> table.countBefore(key)))
-        .isInstanceOf(NotCachedException.class);
+    assertThat(BlockingGuard.tryWithoutBlocking(() -> table.countBefore(key))).isEmpty();
     assertThat(files.reads()).isZero();
     assertThat(table.countBefore(key)).isEqualTo(20);
-    assertThat(TableReads.cachedOnly(() -> table.countBefore(key))).isEqualTo(20);
+    assertThat(BlockingGuard.tryWithoutBlocking(() -> table.countBefore(key))).contains(20L);
   }
 
   @Test

@@ -48,6 +48,7 @@ import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.Permission;
 import dev.balsa.kv.responses.RevisionResponse;
+import dev.balsa.kv.table.BlockingGuard;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.LogRateLimiter;
 import dev.balsa.server.config.AuthSettings;
@@ -373,11 +374,13 @@ public final class AuthService implements AutoCloseable {
   }
 
   private void read(Call call, BiFunction<AuthState, ResponseHeader, Message.Builder> response) {
-    reads.respondFromWorker(
+    reads.respond(
         call,
         false,
-        (view, _) ->
-            LazyMessage.of(response.apply(view.auth(), store.header(view.revision())).build()));
+        (view, _) -> {
+          BlockingGuard.check();
+          return LazyMessage.of(response.apply(view.auth(), store.header(view.revision())).build());
+        });
   }
 
   private void change(

@@ -6,7 +6,6 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import java.nio.ByteBuffer;
-import java.util.List;
 
 /** Splits a message into the parts of a length-prefixed gRPC message. Values are not copied. */
 final class GrpcParts {
@@ -32,8 +31,8 @@ final class GrpcParts {
     return new Part.Data(message.toByteString());
   }
 
-  private static Part field(FieldDescriptor field, List<?> values) {
-    return new Part.Sequence(values.size(), index -> value(field, values.get(index)));
+  private static Part field(FieldDescriptor field, Iterable<?> values) {
+    return Part.of(values, value -> value(field, value));
   }
 
   private static Part value(FieldDescriptor field, Object value) {

@@ -10,7 +10,8 @@ import com.google.protobuf.util.JsonFormat;
 import dev.balsa.core.json.JsonWriter;
 import java.util.Base64;
 import java.util.List;
-import java.util.function.IntFunction;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Writes the JSON of etcd's gateway: field names as in the protobuf files, 64-bit integers as
@@ -46,7 +47,7 @@ public final class JsonParts {
       return text(print(message.build()));
     }
     List<Part> fields = message.parts(JsonParts::onlyField, JsonParts::field);
-    return Part.of(text("{"), separated(fields.size(), fields::get), text("}"));
+    return Part.of(text("{"), separated(fields, Part.class::cast), text("}"));
   }
 
   private static Part onlyField(Message message) {
@@ -54,9 +55,9 @@ public final class JsonParts {
     return text(object.substring(1, object.length() - 1));
   }
 
-  private static Part field(FieldDescriptor field, List<?> values) {
+  private static Part field(FieldDescriptor field, Iterable<?> values) {
     Part name = text("\"" + field.getName() + "\":");
-    Part all = separated(values.size(), index -> value(values.get(index)));
+    Part all = separated(values, JsonParts::value);
     return field.isRepeated() ? Part.of(name, text("["), all, text("]")) : Part.of(name, all);
   }
 
@@ -71,17 +72,21 @@ public final class JsonParts {
 
   private static Part base64(ByteString bytes) {
     return new Part.Sequence(
-        Math.ceilDiv(bytes.size(), SLICE_BYTES),
-        index -> {
-          int from = index * SLICE_BYTES;
-          ByteString slice = bytes.substring(from, Math.min(from + SLICE_BYTES, bytes.size()));
-          byte[] encoded = Base64.getEncoder().encode(slice.toByteArray());
-          return new Part.Data(UnsafeByteOperations.unsafeWrap(encoded));
-        });
+        IntStream.range(0, Math.ceilDiv(bytes.size(), SLICE_BYTES))
+            .<Part>mapToObj(index -> {
+              int from = index * SLICE_BYTES;
+              ByteString slice = bytes.substring(from, Math.min(from + SLICE_BYTES, bytes.size()));
+              byte[] encoded = Base64.getEncoder().encode(slice.toByteArray());
+              return new Part.Data(UnsafeByteOperations.unsafeWrap(encoded));
+            })
+            .iterator());
   }
 
-  private static Part separated(int count, IntFunction<Part> at) {
-    return new Part.Sequence(2 * count - 1, index -> index % 2 == 0 ? at.apply(index / 2) : COMMA);
+  private static Part separated(Iterable<?> values, Function<Object, Part> format) {
+    int[] count = {0};
+    return Part.of(
+        values,
+        value -> count[0]++ == 0 ? format.apply(value) : Part.of(COMMA, format.apply(value)));
   }
 
   private static Part text(String text) {

@@ -4,13 +4,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import java.util.AbstractList;
+import dev.balsa.core.Check;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.IntFunction;
-import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * pairs, the message objects of a range would take more memory than the store does. Immutable.
  */
 public final class LazyMessage {
-  private static final int REFERENCE_BYTES = 8;
 
   /** The memory of a small message object with its wrappers. */
   private static final int OBJECT_BYTES = 384;
@@ -28,35 +25,21 @@ public final class LazyMessage {
 
   private final Message others;
   private final @Nullable FieldDescriptor field;
-  private final List<?> elements;
-  private final long sizeBytes;
+  private final Iterable<?> elements;
+  private final long elementsBytes;
   private final long ownBytes;
-  private final long sourceBytes;
-  private final long sharedBytes;
 
   private LazyMessage(
       Message others,
       @Nullable FieldDescriptor field,
-      List<?> elements,
-      IntToLongFunction sizes,
-      long ownBytes,
-      long sourceBytes,
-      long sharedBytes) {
+      Iterable<?> elements,
+      long elementsBytes,
+      long ownBytes) {
     this.others = others;
-    this.field = field;
+    this.field = elementsBytes == 0 ? null : field;
     this.elements = elements;
+    this.elementsBytes = elementsBytes;
     this.ownBytes = ownBytes;
-    this.sourceBytes = sourceBytes;
-    this.sharedBytes = sharedBytes;
-    long bytes = others.getSerializedSize();
-    if (field != null) {
-      for (int i = 0; i < elements.size(); i++) {
-        long length = sizes.applyAsLong(i);
-        bytes += CodedOutputStream.computeTagSize(field.getNumber());
-        bytes += CodedOutputStream.computeUInt64SizeNoTag(length) + length;
-      }
-    }
-    this.sizeBytes = bytes;
   }
 
   /** Wraps a message that is already built. */
@@ -67,74 +50,62 @@ public final class LazyMessage {
         ownBytes += value instanceof List<?> list ? (long) ELEMENT_BYTES * list.size() : 0;
       }
     }
-    return new LazyMessage(message, null, List.of(), _ -> 0, ownBytes, 0, 0);
+    return new LazyMessage(message, null, List.of(), 0, ownBytes);
   }
 
   /**
    * Creates a message with a lazy field, in time proportional to the number of elements.
    *
    * @param others the other fields
-   * @param number the number of the lazy field
-   * @param count the number of elements, for each of which the source may hold eight bytes
-   * @param create returns the {@link Message} or {@link ByteString} at an index of the source; it
-   *     is called more than once for each, from any thread
-   * @param sourceBytes the memory that the elements of the source retain
+   * @param number the number of the lazy field, below 16
+   * @param elements creates each {@link Message} or {@link ByteString} of the field; it is iterated
+   *     over more than once, from any thread
+   * @param sourceBytes the memory from which the elements are created, except that of a view
    */
   public static LazyMessage of(
-      Message.Builder others, int number, int count, IntFunction<Object> create, long sourceBytes) {
-    IntToLongFunction sizes = index -> sizeBytes(create.apply(index));
-    return of(others, number, count, create, sizes, sourceBytes, 0);
+      Message.Builder others, int number, Iterable<Object> elements, long sourceBytes) {
+    long bytes = 0;
+    for (Object element : elements) {
+      bytes += elementBytes(sizeBytes(element));
+    }
+    return of(others, number, elements, bytes, sourceBytes);
   }
 
   /**
-   * Like {@link #of(Message.Builder, int, int, IntFunction, long)}, but creates no element yet.
+   * Like {@link #of(Message.Builder, int, Iterable, long)}, but creates no element yet.
    *
-   * @param sizes returns the size of the element at an index, in protobuf's wire format
-   * @param sharedBytes see {@link #sharedBytes}
+   * @param elementsBytes the sum of the {@link #elementBytes}
    */
   public static LazyMessage of(
       Message.Builder others,
       int number,
-      int count,
-      IntFunction<Object> create,
-      IntToLongFunction sizes,
-      long sourceBytes,
-      long sharedBytes) {
-    List<Object> elements =
-        new AbstractList<>() {
-          @Override
-          public Object get(int index) {
-            return create.apply(index);
-          }
-
-          @Override
-          public int size() {
-            return count;
-          }
-        };
-    long ownBytes = OBJECT_BYTES + (long) REFERENCE_BYTES * count;
+      Iterable<Object> elements,
+      long elementsBytes,
+      long sourceBytes) {
     return new LazyMessage(
-        others.build(), field(others, number), elements, sizes, ownBytes, sourceBytes, sharedBytes);
+        others.build(), field(others, number), elements, elementsBytes, OBJECT_BYTES + sourceBytes);
   }
 
   /**
    * Creates a message whose given field holds lazy messages: exactly one, unless it is repeated.
    */
   public static LazyMessage nesting(Message.Builder others, int number, List<LazyMessage> nested) {
+    long bytes = 0;
     long ownBytes = OBJECT_BYTES;
-    long sourceBytes = 0;
-    long sharedBytes = 0;
     for (LazyMessage each : nested) {
+      bytes += elementBytes(each.sizeBytes());
       ownBytes += each.ownBytes;
-      sourceBytes += each.sourceBytes;
-      sharedBytes += each.sharedBytes;
     }
-    IntToLongFunction sizes = index -> nested.get(index).sizeBytes;
-    return new LazyMessage(
-        others.build(), field(others, number), nested, sizes, ownBytes, sourceBytes, sharedBytes);
+    return new LazyMessage(others.build(), field(others, number), nested, bytes, ownBytes);
+  }
+
+  /** Returns the size of an element of the given length, with its tag and length prefix. */
+  public static long elementBytes(long length) {
+    return 1 + CodedOutputStream.computeUInt64SizeNoTag(length) + length;
   }
 
   private static FieldDescriptor field(Message.Builder message, int number) {
+    Check.range("the number of a field with a one-byte tag", number, 1, 15);
     return message.getDescriptorForType().findFieldByNumber(number);
   }
 
@@ -146,27 +117,17 @@ public final class LazyMessage {
 
   /** Returns the size in protobuf's wire format. */
   public long sizeBytes() {
-    return sizeBytes;
+    return others.getSerializedSize() + elementsBytes;
   }
 
-  /** Returns the memory that this message occupies, without the elements of its sources. */
+  /** Returns the memory that this message occupies, except what it shares with a view. */
   public long ownBytes() {
     return ownBytes;
   }
 
-  /** Returns the memory of the elements of its sources, which it may share with the store. */
-  public long sourceBytes() {
-    return sourceBytes;
-  }
-
-  /** Returns the part of {@link #sourceBytes} that it shares even with a store that has tables. */
-  public long sharedBytes() {
-    return sharedBytes;
-  }
-
   /** Creates all elements and returns the whole message. Intended for small messages. */
   public Message build() {
-    if (field == null || elements.isEmpty()) {
+    if (field == null) {
       return others;
     }
     Message.Builder whole = others.toBuilder();
@@ -189,8 +150,8 @@ public final class LazyMessage {
    */
   List<Part> parts(Function<Message, Part> whole, FieldFormat split) {
     Map<FieldDescriptor, Object> fields = new TreeMap<>(others.getAllFields());
-    if (field != null && !elements.isEmpty()) {
-      fields.put(field, field.isRepeated() ? elements : elements.getFirst());
+    if (field != null) {
+      fields.put(field, new Elements(elements));
     }
     return fields.entrySet().stream()
         .map(each -> part(each.getKey(), each.getValue(), whole, split))
@@ -206,12 +167,21 @@ public final class LazyMessage {
           default -> false;
         };
     return mayBeLarge
-        ? split.of(key, value instanceof List<?> values ? values : List.of(value))
+        ? split.of(
+            key,
+            switch (value) {
+              case Elements(Iterable<?> lazy) -> lazy;
+              case List<?> values -> values;
+              default -> List.of(value);
+            })
         : whole.apply(others.newBuilderForType().setField(key, value).build());
   }
 
+  /** Distinguishes the elements from a {@link ByteString}, which is also iterable. */
+  private record Elements(Iterable<?> values) {}
+
   /** Formats the values of one field. */
   interface FieldFormat {
-    Part of(FieldDescriptor field, List<?> values);
+    Part of(FieldDescriptor field, Iterable<?> values);
   }
 }

@@ -22,18 +22,9 @@ public final class MessageEncoder {
     JSON_LINES
   }
 
-  private static final class Cursor {
-    private final Part.Sequence parts;
-    private int next;
-
-    Cursor(Part.Sequence parts) {
-      this.parts = parts;
-    }
-  }
-
   private final Iterator<LazyMessage> messages;
   private final Function<LazyMessage, Part> format;
-  private final Deque<Cursor> path = new ArrayDeque<>();
+  private final Deque<Iterator<Part>> path = new ArrayDeque<>();
   private ByteString unwritten = ByteString.EMPTY;
 
   /**
@@ -70,14 +61,14 @@ public final class MessageEncoder {
   /** Finds the next bytes, and returns whether there are any. */
   private boolean advance() {
     while (unwritten.isEmpty()) {
-      Cursor cursor = path.peek();
-      if (cursor == null) {
+      Iterator<Part> parts = path.peek();
+      if (parts == null) {
         if (!messages.hasNext()) {
           return false;
         }
         enter(format.apply(messages.next()));
-      } else if (cursor.next < cursor.parts.size()) {
-        enter(cursor.parts.at().apply(cursor.next++));
+      } else if (parts.hasNext()) {
+        enter(parts.next());
       } else {
         path.pop();
       }
@@ -88,7 +79,7 @@ public final class MessageEncoder {
   private void enter(Part part) {
     switch (part) {
       case Part.Data data -> unwritten = data.bytes();
-      case Part.Sequence parts -> path.push(new Cursor(parts));
+      case Part.Sequence sequence -> path.push(sequence.parts());
     }
   }
 }

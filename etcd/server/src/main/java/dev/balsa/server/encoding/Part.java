@@ -1,8 +1,10 @@
 package dev.balsa.server.encoding;
 
 import com.google.protobuf.ByteString;
+import java.util.Iterator;
 import java.util.List;
-import java.util.function.IntFunction;
+import java.util.function.Function;
+import java.util.stream.StreamSupport;
 
 /** A part of an encoded message. The parts form a tree that is created as it is traversed. */
 sealed interface Part {
@@ -12,14 +14,20 @@ sealed interface Part {
   /** Encoded bytes. */
   record Data(ByteString bytes) implements Part {}
 
-  /** The concatenation of the parts that a function returns for 0 to {@code size - 1}. */
-  record Sequence(int size, IntFunction<Part> at) implements Part {}
+  /** The concatenation of parts. It can be traversed only once. */
+  record Sequence(Iterator<Part> parts) implements Part {}
 
   static Part of(Part... parts) {
     return of(List.of(parts));
   }
 
   static Part of(List<Part> parts) {
-    return new Sequence(parts.size(), parts::get);
+    return new Sequence(parts.iterator());
+  }
+
+  /** Returns the concatenation of a part for each value, which is created when it is reached. */
+  static Part of(Iterable<?> values, Function<Object, Part> format) {
+    return new Sequence(
+        StreamSupport.stream(values.spliterator(), false).<Part>map(format).iterator());
   }
 }

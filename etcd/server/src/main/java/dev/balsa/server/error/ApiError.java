@@ -47,6 +47,12 @@ public record ApiError(
   public static final ApiError NO_LEADER = of(UNAVAILABLE, "etcdserver: no leader");
   public static final ApiError STOPPED = of(UNAVAILABLE, "etcdserver: server stopped");
 
+  /** The response would exceed the maximum size of a protobuf message. */
+  public static final ApiError RESPONSE_TOO_LARGE =
+      of(
+          RESOURCE_EXHAUSTED,
+          "balsa: the response exceeds 2 GiB; request a smaller range or set a limit");
+
   /** The error for a write whose outcome is unknown. */
   private static final ApiError UNKNOWN_OUTCOME =
       of(

@@ -19,18 +19,30 @@ import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.server.encoding.LazyMessage;
+import dev.balsa.server.error.ApiError;
+import dev.balsa.server.error.ApiException;
 import dev.balsa.server.rpc.Protos;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Converts store responses to etcd API responses. A top-level response has a full header, a
  * response inside a transaction has only the revision, and that of a nested transaction has an
  * empty header.
+ *
+ * <p>A message starts with its length, so converting a response scans its pairs once, without their
+ * values. Encoding it scans them again. An instance converts one response.
  */
 final class KvResponses {
-  private KvResponses() {}
+  private final BooleanSupplier isCanceled;
+  private long pairsBytes;
+  private long loadedBytesMax;
 
-  static LazyMessage message(ResponseOp response, ResponseHeader header) {
+  KvResponses(BooleanSupplier isCanceled) {
+    this.isCanceled = isCanceled;
+  }
+
+  LazyMessage message(ResponseOp response, ResponseHeader header) {
     return switch (response) {
       case PutResponse put -> {
         KeyValue previous = put.prevKv();
@@ -58,27 +70,38 @@ final class KvResponses {
     };
   }
 
-  static LazyMessage withPairs(Message.Builder others, int field, List<KeyValue> pairs) {
-    return pairs.isEmpty()
-        ? LazyMessage.of(others.build())
-        : LazyMessage.of(
-            others,
-            field,
-            pairs.size(),
-            index -> Protos.pair(pairs.get(index)),
-            index -> Protos.sizeBytes(PairList.peek(pairs, index)),
-            PairList.heapBytes(pairs),
-            PairList.sharedBytes(pairs));
+  LazyMessage withPairs(Message.Builder others, int field, List<KeyValue> pairs) {
+    if (pairs.isEmpty()) {
+      return LazyMessage.of(others.build());
+    }
+    long earlierBytes = pairsBytes;
+    long earlierLoadedBytes = loadedBytesMax;
+    PairList.scan(pairs, isCanceled).forEach(this::count);
+    return LazyMessage.of(
+        others,
+        field,
+        () -> PairList.load(pairs, isCanceled).<Object>map(Protos::pair).iterator(),
+        pairsBytes - earlierBytes,
+        // The encoder holds one loaded value at a time.
+        loadedBytesMax - earlierLoadedBytes);
   }
 
-  private static LazyMessage txn(TxnResponse txn, ResponseHeader header) {
+  private void count(KeyValue pair) {
+    pairsBytes += LazyMessage.elementBytes(Protos.sizeBytes(pair));
+    loadedBytesMax = Math.max(loadedBytesMax, pair.hasValue() ? 0 : pair.valueLength());
+    if (pairsBytes > Integer.MAX_VALUE) {
+      throw new ApiException(ApiError.RESPONSE_TOO_LARGE);
+    }
+  }
+
+  private LazyMessage txn(TxnResponse txn, ResponseHeader header) {
     return LazyMessage.nesting(
         dev.balsa.etcd.rpc.TxnResponse.newBuilder().setHeader(header).setSucceeded(txn.succeeded()),
         RESPONSES_FIELD_NUMBER,
-        txn.responses().stream().map(KvResponses::op).toList());
+        txn.responses().stream().map(this::op).toList());
   }
 
-  private static LazyMessage op(ResponseOp response) {
+  private LazyMessage op(ResponseOp response) {
     int field =
         switch (response) {
           case PutResponse _ -> RESPONSE_PUT_FIELD_NUMBER;

@@ -1,11 +1,13 @@
 package dev.balsa.server.kv;
 
 import dev.balsa.etcd.rpc.CompactionResponse;
+import dev.balsa.kv.RecentCounts;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.RevisionResponse;
@@ -13,7 +15,6 @@ import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
-import dev.balsa.server.rpc.RangeCache;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.server.rpc.StoreReads;
@@ -24,13 +25,12 @@ public final class KvService {
   private final ServedMember member;
   private final StoreAccess store;
   private final StoreReads reads;
-  private final RangeCache ranges;
+  private final RecentCounts counts = new RecentCounts();
 
-  public KvService(ServedMember member, StoreAccess store, StoreReads reads, RangeCache ranges) {
+  public KvService(ServedMember member, StoreAccess store, StoreReads reads) {
     this.member = member;
     this.store = store;
     this.reads = reads;
-    this.ranges = ranges;
   }
 
   public void addTo(MethodTable methods) {
@@ -45,12 +45,11 @@ public final class KvService {
     methods.addThreadSafe(
         "KV/Put",
         dev.balsa.etcd.rpc.PutRequest.getDefaultInstance(),
-        (call, put) -> reads.respondToWrite(call, KvRequests.put(put), this::message));
+        (call, put) -> write(call, KvRequests.put(put)));
     methods.add(
         "KV/DeleteRange",
         dev.balsa.etcd.rpc.DeleteRangeRequest.getDefaultInstance(),
-        (call, delete) ->
-            reads.respondToWrite(call, KvRequests.deleteRange(delete), this::message));
+        (call, delete) -> write(call, KvRequests.deleteRange(delete)));
     methods.addThreadSafe(
         "KV/Txn",
         dev.balsa.etcd.rpc.TxnRequest.getDefaultInstance(),
@@ -66,33 +65,30 @@ public final class KvService {
     reads.respond(
         call,
         request.serializable(),
-        (view, budget) -> message(ranges.range(view, request, budget)));
+        (view, budget) -> message(call, counts.range(view, request, budget)));
   }
 
   private void rangeStream(Call call, RangeRequest request) {
     RangeStream.check(request);
     prepareRead(call, request, request.serializable());
-    if (request.sortTarget() != RangeRequest.SortTarget.KEY) {
-      // Sorting needs all pairs, so they form one chunk.
-      reads.respond(
-          call,
-          request.serializable(),
-          (view, budget) -> RangeStream.chunk(message(ranges.range(view, request, budget))));
-      return;
-    }
+
     reads.stream(
         call,
         request.serializable(),
-        (view, budget) -> RangeStream.of(request, view, budget, store.header(view.revision())));
+        (view, budget) ->
+            RangeStream.of(
+                call, counts.range(view, request, budget), store.header(view.revision())));
   }
 
   private void txn(Call call, TxnRequest request) {
     if (request.isReadOnly()) {
       prepareRead(call, request, request.isSerializable());
       reads.respond(
-          call, request.isSerializable(), (view, budget) -> message(view.txn(request, budget)));
+          call,
+          request.isSerializable(),
+          (view, budget) -> message(call, view.txn(request, budget)));
     } else {
-      reads.respondToWrite(call, request, this::message);
+      write(call, request);
     }
   }
 
@@ -110,8 +106,13 @@ public final class KvService {
                 CompactionResponse.newBuilder().setHeader(store.header(done.revision())).build()));
   }
 
-  private LazyMessage message(ResponseOp response) {
-    return KvResponses.message(response, store.header(response.revision()));
+  private void write(Call call, RequestOp request) {
+    reads.respondToWrite(call, request, response -> message(call, response));
+  }
+
+  private LazyMessage message(Call call, ResponseOp response) {
+    return new KvResponses(() -> !call.isOpen())
+        .message(response, store.header(response.revision()));
   }
 
   /** Validates a read, and reports how stale its result may be. */

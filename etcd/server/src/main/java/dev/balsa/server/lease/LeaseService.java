@@ -1,6 +1,5 @@
 package dev.balsa.server.lease;
 
-import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.LeaseGrantRequest;
 import dev.balsa.etcd.rpc.LeaseGrantResponse;
 import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
@@ -17,6 +16,7 @@ import dev.balsa.kv.RequestBudget;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Permission;
 import dev.balsa.kv.responses.RevisionResponse;
+import dev.balsa.kv.table.BlockingGuard;
 import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
@@ -25,7 +25,7 @@ import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.server.rpc.StoreReads;
 import io.netty.util.concurrent.EventExecutor;
-import java.util.List;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -40,9 +40,6 @@ public final class LeaseService {
 
   private static final int LEASES_PER_PAUSE_MILLI = 2000;
   private static final int PAUSE_MILLIS_MAX = 50;
-
-  /** The memory of a key, without its bytes. */
-  private static final long OBJECT_BYTES = 64;
 
   private final ServedMember member;
   private final StoreAccess store;
@@ -68,11 +65,14 @@ public final class LeaseService {
     methods.addBidirectional(
         "Lease/LeaseKeepAlive", LeaseKeepAliveRequest.getDefaultInstance(), this::keepAlive);
     methods.add(
-        "Lease/LeaseTimeToLive", LeaseTimeToLiveRequest.getDefaultInstance(), this::timeToLive);
+        "Lease/LeaseTimeToLive",
+        LeaseTimeToLiveRequest.getDefaultInstance(),
+        (call, request) ->
+            reads.respond(call, false, (view, budget) -> timeToLive(call, request, view, budget)));
     methods.add(
         "Lease/LeaseLeases",
         LeaseLeasesRequest.getDefaultInstance(),
-        (call, _) -> reads.respondFromWorker(call, false, (view, _) -> leases(call, view)));
+        (call, _) -> reads.respond(call, false, (view, budget) -> leases(call, view, budget)));
   }
 
   private void grant(Call call, LeaseGrantRequest request) {
@@ -124,22 +124,12 @@ public final class LeaseService {
     loop.schedule(then, Math.min(millis, PAUSE_MILLIS_MAX), TimeUnit.MILLISECONDS);
   }
 
-  private void timeToLive(Call call, LeaseTimeToLiveRequest request) {
-    if (request.getKeys()) {
-      reads.respondFromWorker(
-          call,
-          false,
-          (view, budget) -> {
-            new Access(view, call.caller()).checkLease(Permission.Type.READ, request.getID());
-            return timeToLive(request, view, budget);
-          });
-    } else {
-      reads.respond(call, false, (view, budget) -> timeToLive(request, view, budget));
-    }
-  }
-
   private LazyMessage timeToLive(
-      LeaseTimeToLiveRequest request, StoreView view, RequestBudget budget) {
+      Call call, LeaseTimeToLiveRequest request, StoreView view, RequestBudget budget) {
+    if (request.getKeys()) {
+      BlockingGuard.check();
+      new Access(view, call.caller()).checkLease(Permission.Type.READ, request.getID(), budget);
+    }
     LeaseTimeToLiveResponse.Builder response =
         LeaseTimeToLiveResponse.newBuilder()
             .setHeader(store.header(view.revision()))
@@ -149,27 +139,35 @@ public final class LeaseService {
       return LazyMessage.of(response.setTTL(-1).build());
     }
     response.setTTL(lease.remainingSeconds(view.logTimeMillis())).setGrantedTTL(lease.ttlSeconds());
-    List<Bytes> keys = request.getKeys() ? view.leases().keys(lease.id(), budget) : List.of();
+    if (!request.getKeys()) {
+      return LazyMessage.of(response.build());
+    }
     return LazyMessage.of(
         response,
         LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER,
-        keys.size(),
-        index -> Protos.bytes(keys.get(index)),
-        keys.stream().mapToLong(key -> OBJECT_BYTES + key.length()).sum());
+        () ->
+            view.leases()
+                .pairs(lease.id())
+                .<Object>map(pair -> Protos.bytes(pair.key()))
+                .iterator(),
+        0);
   }
 
-  private LazyMessage leases(Call call, StoreView view) {
+  private LazyMessage leases(Call call, StoreView view, RequestBudget budget) {
+    BlockingGuard.check();
     // Renewals replace the leases, so the response keeps only their IDs.
     long[] ids = view.leases().all().stream().mapToLong(Lease::id).toArray();
     Access access = new Access(view, call.caller());
     for (long id : ids) {
-      access.checkLease(Permission.Type.READ, id);
+      access.checkLease(Permission.Type.READ, id, budget);
     }
     return LazyMessage.of(
         LeaseLeasesResponse.newBuilder().setHeader(store.header(view.revision())),
         LeaseLeasesResponse.LEASES_FIELD_NUMBER,
-        ids.length,
-        index -> LeaseStatus.newBuilder().setID(ids[index]).build(),
-        0);
+        () ->
+            Arrays.stream(ids)
+                .<Object>mapToObj(id -> LeaseStatus.newBuilder().setID(id).build())
+                .iterator(),
+        (long) Long.BYTES * ids.length);
   }
 }

@@ -77,7 +77,6 @@ final class Candidacy {
     context.search(
         call,
         true,
-        keys,
         view -> predecessor(view, own),
         found -> {
           KeyValue older = found.flatMap(each -> Optional.ofNullable(each.key())).orElse(null);

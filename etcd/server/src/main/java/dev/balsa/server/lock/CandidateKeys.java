@@ -55,10 +55,6 @@ final class CandidateKeys {
         Bytes.EMPTY);
   }
 
-  long count(StoreView view) {
-    return view.count(prefix, prefixEnd);
-  }
-
   /** Finds the oldest key. */
   Found first(StoreView view) {
     return search(view, SortOrder.ASCEND, 0);

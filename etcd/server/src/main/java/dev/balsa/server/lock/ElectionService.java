@@ -104,7 +104,6 @@ public final class ElectionService {
     context.search(
         call,
         false,
-        keys,
         keys::first,
         found -> {
           KeyValue leader = found.key();

@@ -33,7 +33,6 @@ final class ObserveCall {
     context.search(
         call,
         serializable,
-        keys,
         keys::first,
         found -> {
           if (watch.reserve(found.key())) {

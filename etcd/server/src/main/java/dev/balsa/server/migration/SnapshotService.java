@@ -8,6 +8,7 @@ import dev.balsa.etcd.rpc.SnapshotRequest;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.table.BlockingGuard;
 import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
@@ -36,7 +37,7 @@ public final class SnapshotService {
         HashKVRequest.getDefaultInstance(),
         (call, request) -> {
           call.clearTimeout();
-          reads.respondFromWorker(
+          reads.respond(
               call, true, (view, _) -> LazyMessage.of(hashKv(call, view, request.getRevision())));
         });
     methods.add(
@@ -58,6 +59,7 @@ public final class SnapshotService {
   }
 
   private HashKVResponse hashKv(Call call, StoreView view, long requested) {
+    BlockingGuard.check();
     long revision = requested == 0 ? view.revision() : requested;
     if (revision > 0 && revision < view.compactRevision()) {
       throw new KvException(KvError.COMPACTED);
@@ -87,6 +89,6 @@ public final class SnapshotService {
             return LazyMessage.of(export.next());
           }
         };
-    return new StoreReads.Stream(chunks, export.heapBytes(), view.sizeBytes());
+    return new StoreReads.Stream(chunks, export.heapBytes());
   }
 }

@@ -143,7 +143,7 @@ public abstract class Call extends Exchange {
       respondWhole(response);
     } else {
       LazyMessage lazy = LazyMessage.of(response);
-      new ResponseTransfer(this).start(() -> lazy, lazy.ownBytes());
+      new ResponseTransfer(this).start(ResponseTransfer.only(lazy), lazy.ownBytes());
     }
   }
 

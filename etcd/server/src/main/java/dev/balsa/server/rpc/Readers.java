@@ -2,13 +2,14 @@ package dev.balsa.server.rpc;
 
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
-import dev.balsa.kv.table.NotCachedException;
-import dev.balsa.kv.table.TableReads;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The only threads on which the server reads tables from disk (decision 0099). Thread-safe. */
+/**
+ * The threads on which the server runs reads that are long or need the disk (decision 0099).
+ * Thread-safe.
+ */
 public final class Readers {
   final WorkerPool pool;
   private final Store store;
@@ -24,26 +25,15 @@ public final class Readers {
   }
 
   /**
-   * Passes the result of a small read to {@code then} on the call's event loop. If the read needs
-   * the disk, it starts again on a reader, with the latest view.
+   * Runs a read as specified by {@link Store#read(StoreView, Function, Executor, Consumer)}, and
+   * passes its result to {@code then} on the call's event loop. The read takes its turn for a
+   * reader as specified by {@link WorkerPool#run}.
    */
   public <T> void read(Call call, StoreView view, Function<StoreView, T> read, Consumer<T> then) {
-    T result;
-    try {
-      result = TableReads.cachedOnly(() -> read.apply(view));
-    } catch (NotCachedException miss) {
-      run(call, () -> deliver(call, store.read(read), then));
-      return;
-    }
-    deliver(call, result, then);
-  }
-
-  private static <T> void deliver(Call call, T result, Consumer<T> then) {
-    call.onLoop(() -> call.resume(result, null, then));
-  }
-
-  /** Runs a step as specified by {@link WorkerPool#run}. May be called from any thread. */
-  void run(Call call, Runnable step) {
-    call.onLoop(() -> pool.run(call, step));
+    store.read(
+        view,
+        read,
+        step -> call.onLoop(() -> pool.run(call, step)),
+        result -> call.onLoop(() -> call.resume(result, null, then)));
   }
 }

@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,11 +53,11 @@ final class ResponseTransfer {
   }
 
   /**
-   * Prepares for messages that read tables as they are encoded. Call it before {@link #start}.
+   * Prepares for messages that read a view as they are encoded. Call it before {@link #start}.
    *
    * @param files closed when the call ends or stalls
    */
-  void readTables(Readers readers, StateFiles.Pin files) {
+  void readFrom(Readers readers, StateFiles.Pin files) {
     encoders = readers.pool;
     call.onEnd(files::close);
     closeWhenStalled(files);
@@ -118,17 +119,24 @@ final class ResponseTransfer {
    */
   static Iterator<LazyMessage> only(LazyMessage response) {
     if (response.sizeBytes() > Integer.MAX_VALUE) {
-      throw new ApiException(
-          ApiError.of(
-              ApiError.RESOURCE_EXHAUSTED,
-              "balsa: the response exceeds 2 GiB; request a smaller range or set a limit"));
+      throw new ApiException(ApiError.RESPONSE_TOO_LARGE);
     }
     return List.of(response).iterator();
   }
 
-  /** Like {@link #start(Iterator, long)}, for a unary response that a worker thread creates. */
+  /**
+   * Like {@link #start(Iterator, long)}, for a unary response that the encoding thread creates.
+   *
+   * @param messageBytes the memory of what the response is created from
+   */
   void start(Supplier<LazyMessage> response, long messageBytes) {
-    start(Stream.of(response).map(each -> only(each.get()).next()).iterator(), messageBytes);
+    Function<Supplier<LazyMessage>, LazyMessage> create =
+        supplier -> {
+          LazyMessage message = only(supplier.get()).next();
+          charge(messageBytes + message.ownBytes());
+          return message;
+        };
+    start(Stream.of(response).map(create).iterator(), messageBytes);
   }
 
   /**

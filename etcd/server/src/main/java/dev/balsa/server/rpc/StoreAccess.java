@@ -4,6 +4,8 @@ import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.ResponseHeader;
 import dev.balsa.kv.Access;
 import dev.balsa.kv.Commands;
+import dev.balsa.kv.ResponseWaiters.Delivery;
+import dev.balsa.kv.ResponseWaiters.Waiter;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.codec.Origin;
 import dev.balsa.kv.requests.Alarm;
@@ -20,7 +22,6 @@ import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.ResponseOp;
-import dev.balsa.kv.responses.ResponseWaiters.Waiter;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.error.ApiError;
@@ -130,9 +131,10 @@ public final class StoreAccess {
    * Proposes a write like {@link #propose(Call, Request, Class, Consumer)}, without a limit on the
    * size of its response. A large response refers to the store's pairs instead of copying them.
    */
-  public void write(Call call, Request request, Consumer<ResponseOp> then) {
+  public void write(Call call, Request request, Consumer<Delivery> then) {
+    Consumer<ResponseOp> small = response -> then.accept(new Delivery(response, 0, null));
     if (request instanceof PutRequest put && !put.prevKv()) {
-      var _ = propose(call, request, ResponseOp.class, then);
+      var _ = propose(call, request, ResponseOp.class, small);
       return;
     }
     // All IDs encode to the same length, so that the size of an entry is not random.
@@ -143,9 +145,12 @@ public final class StoreAccess {
     Waiter waiter = member.store().waiters().register(id);
     Consumer<Bytes> respond =
         result -> {
-          ResponseOp large = waiter.response();
-          Response response = large != null ? large : Commands.decodeResponse(result);
-          complete(call, response, ResponseOp.class, then);
+          Delivery large = waiter.delivery();
+          if (large != null) {
+            then.accept(large);
+          } else {
+            complete(call, Commands.decodeResponse(result), ResponseOp.class, small);
+          }
         };
     var _ =
         admission

@@ -1,6 +1,6 @@
 package dev.balsa.server.transport;
 
-import dev.balsa.kv.table.TableReads;
+import dev.balsa.kv.table.BlockingGuard;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.disk.FileChecks;
 import dev.balsa.net.tcp.AcceptErrors;
@@ -204,7 +204,7 @@ public final class HttpPort implements AutoCloseable {
     ThreadFactory factory =
         loop ->
             named.newThread(() -> {
-              TableReads.forbidOnThisThread();
+              BlockingGuard.forbidOnThisThread();
               loop.run();
             });
     return new MultiThreadIoEventLoopGroup(

@@ -1,6 +1,7 @@
 package dev.balsa.server.writes;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.RequestBudget;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.AuthRequest;
@@ -9,6 +10,7 @@ import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
@@ -17,9 +19,7 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TxnRequest;
-import dev.balsa.kv.table.NotCachedException;
-import dev.balsa.kv.table.TableReads;
-import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.kv.table.BlockingGuard;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -37,7 +37,10 @@ public final class ApplyCost {
   /** The visits that fill a member's window: several milliseconds of work. */
   public static final long WINDOW_VISITS = 1 << 17;
 
-  /** Writing, deleting or reconstructing one key. */
+  /** Converts the prices of {@link RequestBudget}, which assume that nothing is cached. */
+  private static final int VISITS_PER_MICROSECOND = 20;
+
+  /** Writing or deleting one key. */
   private static final int CHANGE_VISITS = 16;
 
   /** The keys that a range or a lease is assumed to gain before the write is applied. */
@@ -59,6 +62,9 @@ public final class ApplyCost {
   private static final long UNKNOWN_VALUE_BYTES = 4096;
 
   private final StoreView view;
+
+  /** One for all ranges of a request, so that estimating them soon counts as blocking. */
+  private final RequestBudget pastReads = RequestBudget.unlimited();
 
   private ApplyCost(StoreView view) {
     this.view = view;
@@ -126,11 +132,24 @@ public final class ApplyCost {
     long values = range.limit() > 0 && !byValue ? range.limit() : Long.MAX_VALUE;
     long visits = scan(range.key(), range.rangeEnd(), 2, range.countOnly() ? 0 : values);
     if (range.revision() > 0) {
-      long undone =
-          cachedOr(view.history().size(), () -> view.history().countFrom(range.revision()));
-      visits += (ADDED_KEYS + undone) * CHANGE_VISITS;
+      visits +=
+          ADDED_KEYS * CHANGE_VISITS
+              + (pastReads.visits() < RequestBudget.VISITS_PER_CHECK
+                  ? cachedOr(WINDOW_VISITS, () -> pastVisits(range))
+                  : WINDOW_VISITS);
     }
     return visits;
+  }
+
+  /** Returns the cost of finding the keys of a range that have changed since its revision. */
+  private long pastVisits(RangeRequest range) {
+    try {
+      long before = pastReads.visits();
+      view.range(range.counting(), pastReads);
+      return (pastReads.visits() - before) * VISITS_PER_MICROSECOND;
+    } catch (KvException unavailable) {
+      return 0;
+    }
   }
 
   /** Returns the cost of visiting every key of a range, and reading some of the values. */
@@ -143,7 +162,8 @@ public final class ApplyCost {
     KeyRange range = KeyRange.of(key, rangeEnd);
     long valueBytes =
         values == 0 ? 0 : values * cachedOr(UNKNOWN_VALUE_BYTES, () -> meanValueBytes(range));
-    return (keys + ADDED_KEYS) * visitsPerKey + valueBytes / VALUE_BYTES_PER_VISIT;
+    long loads = view.hasTables() ? values * RequestBudget.LOAD_VISITS * VISITS_PER_MICROSECOND : 0;
+    return (keys + ADDED_KEYS) * visitsPerKey + loads + valueBytes / VALUE_BYTES_PER_VISIT;
   }
 
   private long meanValueBytes(KeyRange range) {
@@ -172,10 +192,6 @@ public final class ApplyCost {
   }
 
   private static long cachedOr(long assumed, LongSupplier exact) {
-    try {
-      return TableReads.cachedOnly(exact::getAsLong);
-    } catch (NotCachedException | CorruptFileException unknown) {
-      return assumed;
-    }
+    return BlockingGuard.tryWithoutBlocking(exact::getAsLong).orElse(assumed);
   }
 }

@@ -19,6 +19,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +38,7 @@ class MessageEncoderTest {
         RangeResponse.Builder others = RangeResponse.newBuilder().setCount(9).setMore(op == 1);
         expected.addResponsesBuilder().setResponseRange(others.clone().addAllKvs(pairs));
         LazyMessage range =
-            LazyMessage.of(others, RangeResponse.KVS_FIELD_NUMBER, pairs.size(), pairs::get, 0);
+            LazyMessage.of(others, RangeResponse.KVS_FIELD_NUMBER, List.copyOf(pairs), 0);
         ops.add(
             LazyMessage.nesting(
                 ResponseOp.newBuilder(), ResponseOp.RESPONSE_RANGE_FIELD_NUMBER, List.of(range)));
@@ -65,11 +66,13 @@ class MessageEncoderTest {
         LazyMessage.of(
             RangeResponse.newBuilder(),
             RangeResponse.KVS_FIELD_NUMBER,
-            1000,
-            _ -> {
-              created.incrementAndGet();
-              return pair;
-            },
+            () ->
+                IntStream.range(0, 1000)
+                    .<Object>mapToObj(_ -> {
+                      created.incrementAndGet();
+                      return pair;
+                    })
+                    .iterator(),
             0);
     for (Format format : Format.values()) {
       created.set(0);

@@ -22,7 +22,7 @@ import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.PutRequest;
-import dev.balsa.kv.table.NotCachedException;
+import dev.balsa.kv.table.WouldBlockException;
 import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.DeletedFileException;
 import dev.balsa.server.GrpcTestServer;
@@ -51,6 +51,11 @@ class ReadsFromDiskTest {
   private static final Duration WAIT = Await.TIMEOUT;
   private static final int MEMORY_BYTES = 4 << 20;
   private static final long LEASE = 7;
+  private static final RangeRequest SORTED =
+      ALL.toBuilder()
+          .setSortTarget(RangeRequest.SortTarget.MOD)
+          .setSortOrder(RangeRequest.SortOrder.ASCEND)
+          .build();
 
   private final ManualTables tables = new ManualTables();
   private final SteppedCluster cluster = TestServer.alone(tables.store);
@@ -103,7 +108,7 @@ class ReadsFromDiskTest {
     port.local.beforeProposal(
         _ -> onLoop.complete(catchThrowable(() -> tables.store.view().get(Bytes.utf8("k0")))));
     port.put("a", 1);
-    assertThat(onLoop.join()).isInstanceOf(NotCachedException.class);
+    assertThat(onLoop.join()).isInstanceOf(WouldBlockException.class);
   }
 
   @Test
@@ -130,17 +135,30 @@ class ReadsFromDiskTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void keysLargerThanTheMemoryBudgetNeedLimitOrStream(boolean inTables) throws IOException {
+  void keysLargerThanTheMemoryBudgetAreServedUnlessTheyAreSorted(boolean inTables)
+      throws IOException {
     cluster.await(port.local.propose(new LeaseGrantRequest(LEASE, 1000)));
     put(40, 1, "x".repeat(50_000), LEASE);
     if (inTables) {
       spill();
     }
     assertThat(tables.store.view().hasTables()).isEqualTo(inTables);
-    assertTooLarge(() -> port.range(ALL));
+    List<KeyValue> all = port.range(ALL).getKvsList();
+    assertThat(all).hasSize(40);
+    assertThat(
+            port.range(ALL.toBuilder().setSortOrder(RangeRequest.SortOrder.DESCEND).build())
+                .getKvsList())
+        .isEqualTo(all.reversed());
     var leaseKeys = LeaseTimeToLiveRequest.newBuilder().setID(LEASE).setKeys(true).build();
-    assertTooLarge(() -> port.client.call(Rpc.LEASE_TIME_TO_LIVE, leaseKeys, WAIT));
-    assertThat(port.range(ALL.toBuilder().setLimit(10).build()).getKvsList()).hasSize(10);
+    assertThat(port.client.call(Rpc.LEASE_TIME_TO_LIVE, leaseKeys, WAIT).getKeysList())
+        .isEqualTo(all.stream().map(KeyValue::getKey).toList());
+
+    RangeRequest.Builder past = ALL.toBuilder().setRevision(tables.store.revision());
+    put(40, 2, "x".repeat(50_000), 0);
+    assertThat(port.range(past.build()).getKvsList()).isEqualTo(all);
+
+    assertTooLarge(() -> port.range(SORTED));
+    assertThat(port.range(SORTED.toBuilder().setLimit(5).build()).getKvsList()).hasSize(5);
     assertThat(streamAll().getKvsList()).hasSize(40);
   }
 
@@ -148,7 +166,7 @@ class ReadsFromDiskTest {
   void keysFromTheCacheCountTowardTheMemoryBudget() throws IOException {
     fill(1, 1, "x".repeat(50_000));
     assertThat(port.range(ALL).getKvsList()).hasSize(1);
-    RequestOp range = RequestOp.newBuilder().setRequestRange(ALL).build();
+    RequestOp range = RequestOp.newBuilder().setRequestRange(SORTED).build();
     var txn = TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(40, range)).build();
     assertTooLarge(() -> port.client.call(Rpc.TXN, txn, WAIT));
   }
@@ -156,7 +174,7 @@ class ReadsFromDiskTest {
   private static void assertTooLarge(ThrowingCallable call) {
     assertThatThrownBy(call)
         .cause()
-        .hasMessageContaining("RESOURCE_EXHAUSTED: balsa: the keys of the request do not fit");
+        .hasMessageContaining("RESOURCE_EXHAUSTED: balsa: the pairs to sort do not fit");
   }
 
   @ParameterizedTest
@@ -215,7 +233,7 @@ class ReadsFromDiskTest {
 
   @Test
   void readOfDeletedTableIsRepeatedWithPinButStreamIsCompacted() throws IOException {
-    fill(2, 2000, "");
+    fill(2, 200_000, "");
     AtomicBoolean pinsHold = new AtomicBoolean(true);
     tables.beforeRead =
         () -> {

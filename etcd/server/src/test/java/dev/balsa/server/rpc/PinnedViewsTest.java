@@ -6,13 +6,11 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.kv.Commands;
-import dev.balsa.kv.RequestBudget;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.PutRequest;
-import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.limits.ClientLimits;
@@ -118,14 +116,7 @@ class PinnedViewsTest {
   }
 
   @Test
-  void restoreChargesWholeViewAndEmptiesCache() throws IOException {
-    RangeCache cache = new RangeCache(store, budget, clients.exempt());
-    for (int key = 0; key < 10_000; key++) {
-      apply(PutRequest.of(Bytes.utf8("p" + key), Bytes.EMPTY));
-    }
-    RangeRequest page = RangeRequest.prefix(Bytes.utf8("p")).withLimit(1).at(5000);
-    cache.range(store.view(), page, RequestBudget.unlimited());
-    assertThat(budget.usedBytes(Use.VIEW)).isPositive();
+  void restoreChargesWholeView() throws IOException {
 
     StoreView before = store.view();
     pin("reader");

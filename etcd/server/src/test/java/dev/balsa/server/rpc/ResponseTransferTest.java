@@ -34,7 +34,7 @@ class ResponseTransferTest {
     Call call = new DirectCall(method, null, Origin.UNKNOWN, limits.of("test"), loop.eventLoop());
     AtomicBoolean released = new AtomicBoolean();
     ResponseTransfer transfer = new ResponseTransfer(call);
-    transfer.readTables(new Readers(new Store(), pool), () -> released.set(true));
+    transfer.readFrom(new Readers(new Store(), pool), () -> released.set(true));
     LazyMessage message = LazyMessage.of(RangeStreamResponse.getDefaultInstance());
     transfer.start(Stream.generate(() -> message).iterator(), 0);
 

@@ -4,7 +4,7 @@ import dev.balsa.core.Configuration;
 import dev.balsa.core.HardState;
 import dev.balsa.core.Settings;
 import dev.balsa.kv.Store;
-import dev.balsa.kv.table.TableReads;
+import dev.balsa.kv.table.BlockingGuard;
 import dev.balsa.log.LogSettings;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.node.NodeSettings;
@@ -157,7 +157,7 @@ public final class SteppedCluster {
       while (worked) {
         worked = false;
         for (SteppedMember member : members.values()) {
-          worked |= TableReads.allowed(member::step);
+          worked |= BlockingGuard.allowed(member::step);
         }
       }
     } finally {

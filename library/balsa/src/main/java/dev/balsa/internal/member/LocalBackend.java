@@ -75,7 +75,7 @@ public final class LocalBackend implements Backend {
                 nodeSettings.limits().timeouts().retryMillis()));
     this.observers = observers;
     this.watches = new KeyWatches(store, threads.readers());
-    this.reads = new LocalReads(node, store, watches, threads);
+    this.reads = new LocalReads(node, store, settings.store(), watches, threads);
     this.commands = new CommandGate(member, timeoutMillis);
   }
 

@@ -3,14 +3,16 @@ package dev.balsa.internal.requests;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
-import dev.balsa.kv.table.NotCachedException;
-import dev.balsa.kv.table.TableReads;
+import dev.balsa.kv.requests.KvException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
-/** Passes the reads of a member's store that need the disk to reader threads. Thread-safe. */
+/**
+ * Passes the reads of a member's store that are long or need the disk to reader threads.
+ * Thread-safe.
+ */
 public final class ReaderQueue {
   /** The maximum number of reads that may wait for a reader. */
   static final int WAITING_MAX = 65_536;
@@ -24,28 +26,33 @@ public final class ReaderQueue {
     this.readers = readers;
   }
 
-  /** Runs a read on this thread, or like {@link #submit} if it needs the disk. */
+  /** Runs a read as specified by {@link Store#read(StoreView, Function, Executor, Consumer)}. */
   public <T> CompletableFuture<T> read(StoreView view, Function<StoreView, T> read) {
+    CompletableFuture<T> result = new CompletableFuture<>();
     try {
-      return CompletableFuture.completedFuture(TableReads.cachedOnly(() -> read.apply(view)));
-    } catch (NotCachedException miss) {
-      return submit(read);
+      store.read(view, read, step -> submit(step, result), result::complete);
+    } catch (KvException | RejectedException rejected) {
+      result.completeExceptionally(rejected);
     }
+    return result;
   }
 
-  /** Runs a read on a reader. It gets the latest view, which is as fresh as any earlier one. */
-  public <T> CompletableFuture<T> submit(Function<StoreView, T> read) {
+  private void submit(Runnable step, CompletableFuture<?> result) {
     if (!waiting.tryAcquire()) {
-      return CompletableFuture.failedFuture(
-          new RejectedException(
-              RejectedException.Reason.OVERLOADED,
-              WAITING_MAX + " reads are waiting for the disk; start fewer at a time"));
+      throw new RejectedException(
+          RejectedException.Reason.OVERLOADED,
+          WAITING_MAX + " reads are waiting for the disk; start fewer at a time");
     }
-    return CompletableFuture.supplyAsync(
-        () -> {
-          waiting.release();
-          return store.read(read);
-        },
-        readers);
+    var unused =
+        CompletableFuture.runAsync(
+                () -> {
+                  waiting.release();
+                  step.run();
+                },
+                readers)
+            .exceptionally(failure -> {
+              result.completeExceptionally(failure);
+              return null;
+            });
   }
 }

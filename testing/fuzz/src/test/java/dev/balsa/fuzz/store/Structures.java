@@ -66,7 +66,7 @@ final class Structures {
               SMALL_HISTORY,
               SMALL_QUOTA,
               SMALL_HISTORY.withStoreBytes(2_000),
-              new StoreLimits(64, 64, 256, 4, 1 << 20, 400, 3, 0, 2048)),
+              new StoreLimits(64, 64, 256, 4, 1 << 20, 400, 160, 0, 2048)),
           SessionLimits.class,
           List.of(SessionLimits.DEFAULT, SMALL_SESSIONS, new SessionLimits(1, 1, 1024, 1024, 100)));
 

@@ -88,15 +88,15 @@ final class MutantsOfStore {
           usual(
               "KV12",
               "historical read includes keys created later",
-              KV + "OldRevisions.java",
-              "undone = undone.without(current);",
-              ""),
+              KV + "RevisionView.java",
+              "current = change.existsAfter() ? null : pair;",
+              "current = change.existsAfter() && change.before() != null ? null : pair;"),
           usual(
               "KV13",
               "read rejected at the compaction revision",
-              KV + "OldRevisions.java",
-              "revision < etcdCompactRevision(view)",
-              "revision <= etcdCompactRevision(view)"),
+              KV + "StoreView.java",
+              "wanted < etcdCompactRevision()",
+              "wanted <= etcdCompactRevision()"),
           usual(
               "KV14",
               "transaction succeeds if any comparison holds",

@@ -1,5 +1,10 @@
-package dev.balsa.kv.responses;
+package dev.balsa.kv;
 
+import dev.balsa.kv.responses.DeleteRangeResponse;
+import dev.balsa.kv.responses.PutResponse;
+import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.responses.ResponseOp;
+import dev.balsa.kv.responses.TxnResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,6 +18,15 @@ import org.jspecify.annotations.Nullable;
 public final class ResponseWaiters {
   /** A response whose pairs exceed this size goes to its waiter. */
   public static final int INLINE_BYTES_MAX = 2048;
+
+  /**
+   * A large response.
+   *
+   * @param response the response, which retains its pairs even after they are compacted
+   * @param heapBytes see {@link RequestBudget#responseHeapBytes}
+   * @param view the view from which the response still reads pairs, or null if it holds them all
+   */
+  public record Delivery(ResponseOp response, long heapBytes, @Nullable StoreView view) {}
 
   private final Map<Long, Waiter> waiters = new ConcurrentHashMap<>();
 
@@ -32,12 +46,12 @@ public final class ResponseWaiters {
   }
 
   /** Passes a response to its waiter, if that is on this member, and returns it without pairs. */
-  public ResponseOp deliver(long id, ResponseOp response) {
+  ResponseOp deliver(long id, Delivery delivery) {
     Waiter waiter = waiters.get(id);
     if (waiter != null) {
-      waiter.response = response;
+      waiter.delivery = delivery;
     }
-    return withoutPairs(response);
+    return withoutPairs(delivery.response());
   }
 
   private static ResponseOp withoutPairs(ResponseOp response) {
@@ -58,7 +72,7 @@ public final class ResponseWaiters {
   /** A caller that waits for the response to one command. */
   public final class Waiter implements AutoCloseable {
     private final long id;
-    private volatile @Nullable ResponseOp response;
+    private volatile @Nullable Delivery delivery;
 
     private Waiter(long id) {
       this.id = id;
@@ -71,10 +85,10 @@ public final class ResponseWaiters {
 
     /**
      * Returns the response once the command has been applied, or null if the command's result is
-     * the entire response. The response retains its pairs even after they are compacted.
+     * the entire response.
      */
-    public @Nullable ResponseOp response() {
-      return response;
+    public @Nullable Delivery delivery() {
+      return delivery;
     }
 
     /** Stops waiting. A response that has been delivered remains available. */

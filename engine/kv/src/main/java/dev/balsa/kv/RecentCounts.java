@@ -1,0 +1,77 @@
+package dev.balsa.kv;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.RangeRequest.SortTarget;
+import dev.balsa.kv.responses.RangeResponse;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the ranges of clients that read a store page by page. Each page reports how many keys
+ * remain, which at a past revision costs a step for each of them that has changed since. This class
+ * remembers recent counts, so that it only needs to count the keys between two pages. It retains no
+ * view. Thread-safe.
+ */
+public final class RecentCounts {
+  private static final int COUNTS_MAX = 32;
+
+  private record Count(long revision, KeyRange keys, long count) {
+    boolean precedes(long otherRevision, KeyRange rest) {
+      return revision == otherRevision
+          && Objects.equals(keys.to(), rest.to())
+          && keys.contains(rest.from());
+    }
+  }
+
+  /** The newest comes first. */
+  private final Deque<Count> counts = new ArrayDeque<>();
+
+  /** Creates an instance for one store. */
+  public RecentCounts() {}
+
+  /**
+   * Reads a range like {@link StoreView#range(RangeRequest, RequestBudget)}. A range in key order
+   * is exempt from the budget's limit on visits, as in etcd, so the response does not depend on
+   * what this instance remembers.
+   */
+  public RangeResponse range(StoreView view, RangeRequest request, RequestBudget budget) {
+    if (request.key().isEmpty()
+        || request.rangeEnd().isEmpty()
+        || request.sortTarget() != SortTarget.KEY) {
+      return view.range(request, budget);
+    }
+    budget.removeLimitOnVisits();
+    RevisionView pairs = view.at(Math.max(0, request.revision()));
+    long revision = request.revision() > 0 ? request.revision() : view.revision();
+    KeyRange keys = request.keys();
+    Count earlier = pairs.pastRevision() == 0 ? null : find(revision, keys);
+    long count =
+        earlier == null
+            ? pairs.count(keys, budget)
+            : earlier.count - pairs.count(new KeyRange(earlier.keys.from(), keys.from()), budget);
+    RangeResponse response = Ranges.evaluate(pairs, view.revision(), request, count, budget);
+    if (response.more()) {
+      // The keys of a request may share their array with the rest of its message.
+      KeyRange copy =
+          KeyRange.of(
+              Bytes.wrap(request.key().toArray()), Bytes.wrap(request.rangeEnd().toArray()));
+      replace(earlier, new Count(revision, copy, count));
+    }
+    return response;
+  }
+
+  private synchronized @Nullable Count find(long revision, KeyRange keys) {
+    return counts.stream().filter(each -> each.precedes(revision, keys)).findFirst().orElse(null);
+  }
+
+  private synchronized void replace(@Nullable Count earlier, Count count) {
+    if (!counts.remove(earlier) && counts.size() == COUNTS_MAX) {
+      counts.removeLast();
+    }
+    counts.addFirst(count);
+  }
+}
