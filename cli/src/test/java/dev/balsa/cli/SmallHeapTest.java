@@ -1,17 +1,21 @@
 package dev.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.CompactionRequest;
+import dev.balsa.etcd.rpc.Compare;
 import dev.balsa.etcd.rpc.DeleteRangeRequest;
 import dev.balsa.etcd.rpc.DeleteRangeResponse;
 import dev.balsa.etcd.rpc.PutRequest;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.RangeResponse;
+import dev.balsa.etcd.rpc.RequestOp;
+import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.MemberCommand;
@@ -21,6 +25,7 @@ import dev.balsa.testing.Sources;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,7 +39,7 @@ class SmallHeapTest {
 
   @Test
   void memberWithMoreDataThanHeapKeepsServingAndRestarts() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(1, command(128), directory)) {
+    try (LocalCluster cluster = LocalCluster.start(1, command(128, "136MiB"), directory)) {
       EtcdClient client = cluster.client(1);
       int stored = fill(client);
 
@@ -64,8 +69,73 @@ class SmallHeapTest {
   }
 
   @Test
+  void requestsCostWhatTheyAskForInALargeStore() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, command(256, "2GiB"), directory)) {
+      EtcdClient client = cluster.client(1);
+      load(client, "keys/", 420_000, 1);
+      load(client, "values/", 57_600, 1000);
+
+      RangeRequest.Builder keys = prefix("keys/").setKeysOnly(true);
+      assertThat(client.call(Rpc.RANGE, keys.build(), Await.TIMEOUT).getKvsCount())
+          .isEqualTo(420_000);
+      assertThat(
+              client.call(Rpc.RANGE, keys.setRevision(3001).build(), Await.TIMEOUT).getKvsCount())
+          .isEqualTo(300_000);
+
+      RequestOp put =
+          RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(key(0))).build();
+      RequestOp emptyPast =
+          RequestOp.newBuilder().setRequestRange(prefix("empty/").setRevision(2)).build();
+      var pastReads =
+          TxnRequest.newBuilder()
+              .addSuccess(put)
+              .addAllSuccess(Collections.nCopies(127, emptyPast));
+      assertThat(client.call(Rpc.TXN, pastReads.build()).getResponsesCount()).isEqualTo(128);
+
+      RangeRequest.Builder values = prefix("values/");
+      Compare differs =
+          Compare.newBuilder()
+              .setKey(values.getKey())
+              .setRangeEnd(values.getRangeEnd())
+              .setTarget(Compare.CompareTarget.VALUE)
+              .setResult(Compare.CompareResult.NOT_EQUAL)
+              .setValue(key(0))
+              .build();
+      var comparisons =
+          TxnRequest.newBuilder().addSuccess(put).addAllCompare(Collections.nCopies(127, differs));
+      var expensive = client.callAsync(Rpc.TXN, comparisons.build(), Await.TIMEOUT);
+      do {
+        client.call(Rpc.PUT, put.getRequestPut(), Await.TIMEOUT);
+      } while (!expensive.isDone());
+      assertThatThrownBy(expensive::join).hasMessageContaining("scans too many keys");
+      cluster.requireAlive();
+    }
+  }
+
+  private static void load(EtcdClient client, String prefix, int count, int valueBytes) {
+    ByteString value = ByteString.copyFrom(new byte[valueBytes]);
+    for (int first = 0; first < count; first += 100) {
+      TxnRequest.Builder puts = TxnRequest.newBuilder();
+      for (int i = first; i < first + 100; i++) {
+        puts.addSuccessBuilder()
+            .getRequestPutBuilder()
+            .setKey(ByteString.copyFromUtf8(prefix + i))
+            .setValue(value);
+      }
+      client.call(Rpc.TXN, puts.build(), Await.TIMEOUT);
+    }
+  }
+
+  /** Returns a request for the keys under a prefix that ends with a slash. */
+  private static RangeRequest.Builder prefix(String prefix) {
+    return RangeRequest.newBuilder()
+        .setKey(ByteString.copyFromUtf8(prefix))
+        .setRangeEnd(ByteString.copyFromUtf8(prefix.replace('/', '0')));
+  }
+
+  @Test
   void heapThatIsTooSmallIsRejected() throws Exception {
-    try (LocalCluster cluster = LocalCluster.create(1, command(64), directory)) {
+    try (LocalCluster cluster = LocalCluster.create(1, command(64, "136MiB"), directory)) {
       assertThat(cluster.start(1).awaitExit()).isEqualTo(ExitCode.USAGE.number());
       assertThat(cluster.member(1).output()).content().contains("a server needs at least 128 MiB");
     }
@@ -102,9 +172,9 @@ class SmallHeapTest {
     return ByteString.copyFrom(value);
   }
 
-  private static MemberCommand command(int heapMib) {
+  private static MemberCommand command(int heapMib, String quota) {
     String options = "@" + Sources.root().resolve("bin/server.options");
     Launch java = Launch.java(Main.class, options, "-Xmx" + heapMib + "m");
-    return MemberCommand.etcd(java.with("etcd"), "--quota-backend-bytes=136MiB");
+    return MemberCommand.etcd(java.with("etcd"), "--quota-backend-bytes=" + quota);
   }
 }

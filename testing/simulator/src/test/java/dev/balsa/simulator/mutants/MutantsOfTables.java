@@ -84,14 +84,12 @@ final class MutantsOfTables {
           usual(
               "TB10",
               "budget counts deleted and replaced keys",
-              KV + "Ranges.java",
-              "    if (request.rangeEnd().isEmpty()) {",
-              """
-              if (tree.tableCount() > 0) {
-                budget.visit((int) tree.writes() - tree.inMemory().size());
-              }
-              if (request.rangeEnd().isEmpty()) {\
-              """),
+              KV + "RevisionView.java",
+              "long count = tree.count(keys);",
+"""
+long count = tree.count(keys);
+budget.visit(store.hasTables() ? tree.writes() - tree.inMemory().size() : 0);\
+"""),
           usual(
               "TB11",
               "block cached before its checksum is verified",
@@ -105,6 +103,6 @@ final class MutantsOfTables {
               "TB12",
               "lease forgets its keys in tables",
               KV + "Leases.java",
-              "attachments.scan(",
-              "attachments.inMemory().scan("));
+              "attachments.iterator(",
+              "KeyIndex.of(attachments.inMemory()).iterator("));
 }
