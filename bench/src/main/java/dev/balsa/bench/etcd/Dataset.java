@@ -47,6 +47,21 @@ final class Dataset {
     }
   }
 
+  private Dataset(Dataset original) {
+    shape = original.shape;
+    pool = original.pool;
+    numbers = original.numbers;
+    versions = new AtomicIntegerArray(shape.keys());
+    for (int number = 0; number < shape.keys(); number++) {
+      versions.set(number, original.versions.get(number));
+    }
+  }
+
+  /** Returns the current contents, which later writes do not change. */
+  Dataset copy() {
+    return new Dataset(this);
+  }
+
   /** Returns a key of 48 bytes. Its random suffix keeps prefix compression from removing it. */
   static ByteString key(int number) {
     SplittableRandom random = new SplittableRandom(number);
@@ -101,9 +116,32 @@ final class Dataset {
         .thenAccept(response -> check(first, count, response));
   }
 
+  /**
+   * Reads consecutive keys as Kubernetes does: every page has the same revision and range end.
+   *
+   * @throws IllegalStateException if a page differs from these contents
+   */
+  void list(EtcdClient client, long revision, int first, int count, int pageKeys) {
+    RangeRequest.Builder range =
+        RangeRequest.newBuilder()
+            .setKey(key(first))
+            .setRangeEnd(key(first + count))
+            .setRevision(revision)
+            .setLimit(pageKeys);
+    for (int done = 0; done < count; done += pageKeys) {
+      RangeResponse page = client.callAsync(Rpc.RANGE, range.build(), null).join();
+      check(first + done, Math.min(pageKeys, count - done), count - done, page);
+      range.setKey(page.getKvsList().getLast().getKey().concat(ByteString.copyFromUtf8("\0")));
+    }
+  }
+
   /** Throws {@link IllegalStateException} unless the response has exactly the given keys. */
   void check(int first, int count, RangeResponse response) {
-    if (response.getKvsCount() != count || response.getCount() != count) {
+    check(first, count, count, response);
+  }
+
+  private void check(int first, int count, int total, RangeResponse response) {
+    if (response.getKvsCount() != count || response.getCount() != total) {
       throw new IllegalStateException(
           "expected %d keys from %s on, but received %d with a count of %d"
               .formatted(

@@ -9,10 +9,13 @@ import dev.balsa.bench.framework.Row;
 import dev.balsa.bench.framework.Samples;
 import dev.balsa.core.Check;
 import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.MemberCommand;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -35,8 +38,10 @@ import picocli.CommandLine.Option;
       "Runs one member at a time: etcd, 'balsa etcd' with a heap that holds the whole store, and"
           + " 'balsa etcd' with its defaults, which keep the store in tables. Keys have 48 bytes"
           + " and are written in random order; the first half warms up the member."
+          + " With values below 1 KiB, it also overwrites half of the keys with single puts, and"
+          + " then lists ranges in pages at the revision before those puts."
           + " Memory excludes mapped files and the page cache."
-          + " A run takes about 6 minutes and requires Linux and 6 GB of memory."
+          + " A run takes about 10 minutes and requires Linux and 6 GB of memory."
     })
 public final class LargeBench extends Benchmark {
   private static final TableMetric EMPTY_MEMORY = TableMetric.of("memory without data, MiB");
@@ -49,6 +54,13 @@ public final class LargeBench extends Benchmark {
       TableMetric.of("CPU of an overwrite with 4 prev_kv watchers, µs");
   private static final TableMetric WATCH_LAG =
       TableMetric.of("last overwrite to its last event, ms").atMost(1000);
+  private static final TableMetric SMALL_PUT =
+      TableMetric.of("CPU of a single overwrite, with background work, µs");
+  private static final TableMetric SMALL_PUT_RATE = TableMetric.of("single overwrites per second");
+  private static final TableMetric PAST_PAGE =
+      TableMetric.of("CPU of a page of 500 at a past revision, ms");
+  private static final TableMetric PAST_PAGE_TIME =
+      TableMetric.of("mean latency of such a page, ms");
   private static final TableMetric MEMORY =
       TableMetric.of("memory after the loads, MiB").ofInMemory(0.3).ofEtcd(0.8);
   private static final TableMetric RESTART =
@@ -59,6 +71,14 @@ public final class LargeBench extends Benchmark {
   private static final int CLIENTS = 64;
   private static final int RANGE_CLIENTS = 4;
   private static final int WATCHERS = 4;
+  private static final int PAGE_KEYS = 500;
+  private static final int LIST_KEYS_MAX = 10_000;
+
+  /** Each list reads a different range, so that none profits from what an earlier one cached. */
+  private static final int LISTS = 20;
+
+  /** A member is idle if it uses less than a tenth of a core for this long. */
+  private static final Duration IDLE_TIME = Duration.ofSeconds(1);
 
   /** Smaller values are written ten at a time, and read in longer ranges. */
   private static final int LARGE_VALUE_BYTES = 1024;
@@ -129,7 +149,8 @@ public final class LargeBench extends Benchmark {
 
   private MemberCommand command(Kind kind, StoreShape shape) {
     // This exceeds the store with its history. The heap must hold it twice, for snapshots.
-    long storeMib = ((shape.totalBytes() + 512L * shape.keys()) * 5 / 4) >> 20;
+    int quarters = shape.valueBytes() >= LARGE_VALUE_BYTES ? 5 : 7;
+    long storeMib = ((shape.totalBytes() + 512L * shape.keys()) * quarters / 4) >> 20;
     return switch (kind) {
       case ETCD -> programs.command(Server.ETCD, List.of("--snapshot-count=10000"));
       case IN_MEMORY ->
@@ -187,12 +208,75 @@ public final class LargeBench extends Benchmark {
       dataset.read(cluster.client(1), 0, 100).join();
       report(RESTART, restart);
       report(RESTART_RATIO, restart / emptyRestart);
+      if (!largeValues) {
+        measureHistory();
+      }
+    }
+
+    /** Runs last, so that its history does not count toward the memory and the restart. */
+    private void measureHistory() throws IOException, InterruptedException {
+      try (Connections connections = new Connections(cluster)) {
+        EtcdClient client = connections.open(1);
+        RangeRequest any = RangeRequest.newBuilder().setKey(Dataset.key(0)).build();
+        long revision = client.call(Rpc.RANGE, any).getHeader().getRevision();
+        Dataset past = dataset.copy();
+        measureSmallPuts(client);
+        measureLists(client, past, revision);
+      }
+    }
+
+    /** Overwrites half of the keys. The first third of the puts warms up the restarted member. */
+    private void measureSmallPuts(EtcdClient client) throws IOException, InterruptedException {
+      int warmUp = shape.keys() / 6;
+      int count = shape.keys() / 2 - warmUp;
+      write(client, 0, warmUp, 1);
+      double before = cpuSecondsWhenIdle();
+      long start = System.nanoTime();
+      write(client, warmUp, warmUp + count, 1);
+      double perSecond = count * 1e9 / (System.nanoTime() - start);
+      report(SMALL_PUT, (cpuSecondsWhenIdle() - before) * 1e6 / count);
+      report(SMALL_PUT_RATE, perSecond);
+    }
+
+    /** The first half of the lists warms up the member. */
+    private void measureLists(EtcdClient client, Dataset past, long revision) throws IOException {
+      int stride = shape.keys() / LISTS;
+      int keys = Math.min(stride, LIST_KEYS_MAX);
+      for (int i = 0; i < LISTS / 2; i++) {
+        past.list(client, revision, i * stride, keys, PAGE_KEYS);
+      }
+      double before = cpuSeconds();
+      long start = System.nanoTime();
+      for (int i = LISTS / 2; i < LISTS; i++) {
+        past.list(client, revision, i * stride, keys, PAGE_KEYS);
+      }
+      double millis = (System.nanoTime() - start) / 1e6;
+      int pages = LISTS / 2 * Math.ceilDiv(keys, PAGE_KEYS);
+      report(PAST_PAGE, (cpuSeconds() - before) * 1e3 / pages);
+      report(PAST_PAGE_TIME, millis / pages);
+    }
+
+    /** Waits for spills and merges, which the API does not report, to finish. */
+    private double cpuSecondsWhenIdle() throws IOException, InterruptedException {
+      double now = cpuSeconds();
+      for (int i = 0; i < 120; i++) {
+        double before = now;
+        Thread.sleep(IDLE_TIME);
+        now = cpuSeconds();
+        if (now - before < 0.1 * IDLE_TIME.toSeconds()) {
+          return now;
+        }
+      }
+      throw new IOException("the member is still busy two minutes after the last write");
     }
 
     /** Writes a range of positions, and returns the latencies in nanoseconds. */
     private Histogram write(EtcdClient client, int from, int to) {
+      return write(client, from, to, largeValues ? 1 : 10);
+    }
+
+    private Histogram write(EtcdClient client, int from, int to, int batch) {
       Histogram nanos = new SynchronizedHistogram(3);
-      int batch = largeValues ? 1 : 10;
       LoadGenerator.sendAll(
           Math.ceilDiv(to - from, batch),
           CLIENTS,
