@@ -54,6 +54,7 @@ final class ClientConnection extends ChannelDuplexHandler {
   private long deferredBytes;
   private long unparsedBytes;
   private long queuedBytes;
+  private long reservedBytes;
   private long offeredBytes;
   private long sentBytes;
   private boolean authenticated;
@@ -151,9 +152,19 @@ final class ClientConnection extends ChannelDuplexHandler {
     queuedBytes += delta;
   }
 
-  /** Charges output until the next flush counts it, and returns whether the share allows it. */
+  /**
+   * Charges output that the protocol will write in a later task, and returns whether the share
+   * allows it. The charge outlasts flushes, or other calls could take the memory in the meantime.
+   */
   boolean tryReserveOutput(long bytes) {
-    return charges.output().tryAdd(bytes);
+    boolean reserved = charges.output().tryAdd(bytes);
+    reservedBytes += reserved ? bytes : 0;
+    return reserved;
+  }
+
+  /** Deducts output that is now {@linkplain #queued queued} from what was reserved, if any. */
+  void useReservedOutput(long bytes) {
+    reservedBytes = Math.max(0, reservedBytes - bytes);
   }
 
   boolean hasQueuedOutput() {
@@ -284,7 +295,7 @@ final class ClientConnection extends ChannelDuplexHandler {
       sentBytes = offeredBytes - backlog;
     }
     // A backlog beyond this is one large response, which its service has reserved.
-    charges.output().set(queuedBytes + Math.min(backlog, 4L * BACKLOG_BYTES_MAX));
+    charges.output().set(reservedBytes + queuedBytes + Math.min(backlog, 4L * BACKLOG_BYTES_MAX));
     backlogged = backlog > BACKLOG_BYTES_MAX;
     updateReading();
     if (backlog > 0 && !sampling) {

@@ -86,6 +86,23 @@ class ClientConnectionTest {
   }
 
   @Test
+  void reservedOutputStaysChargedUntilItHasBeenSent() {
+    assertThat(connection.tryReserveOutput(1 << 20)).isTrue();
+    socket.flush();
+    long reserved = budget.usedBytes(Use.RESPONSE);
+    assertThat(reserved).as("after a flush of other output").isGreaterThan(1 << 20);
+
+    connection.useReservedOutput(1 << 20);
+    connection.queued(1 << 20);
+    socket.flush();
+    assertThat(budget.usedBytes(Use.RESPONSE)).isEqualTo(reserved);
+
+    connection.queued(-(1 << 20));
+    socket.flush();
+    assertThat(budget.usedBytes(Use.RESPONSE)).isZero();
+  }
+
+  @Test
   void closesWhenHeldBackOutputExceedsTheBudget() {
     connection.queued(5 << 20);
     socket.flush();

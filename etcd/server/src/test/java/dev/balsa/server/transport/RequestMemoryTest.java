@@ -181,7 +181,8 @@ class RequestMemoryTest {
         burst.writeBytes(RawHttp2.frame(DATA, END_STREAM, stream, range));
       }
       client.socket.getOutputStream().write(burst.toByteArray());
-      client.await(DATA, 1);
+      // Reads of tables finish in any order, and the first two exhaust the connection's window.
+      client.await(frame -> frame.type() == DATA);
       client.sync();
 
       client.send(WINDOW_UPDATE, 0, 0, new byte[] {1, 0, 0, 0});
