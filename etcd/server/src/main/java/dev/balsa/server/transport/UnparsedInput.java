@@ -27,11 +27,28 @@ final class UnparsedInput extends ChannelInboundHandlerAdapter {
   private long bytes;
   private int lastReadBytes;
 
+  /** The most input that can follow an object that the decoder produces now. */
+  private int remainingBytesMax;
+
+  /**
+   * Passes the last byte separately, which reveals whether an object ends with the read. Otherwise,
+   * the syntax that the estimate misses, such as chunk sizes and optional whitespace, would remain
+   * charged to an idle connection and make it appear stalled.
+   */
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object input) {
-    lastReadBytes = ((ByteBuf) input).readableBytes();
-    bytes += lastReadBytes;
-    ctx.fireChannelRead(input);
+    ByteBuf buffer = (ByteBuf) input;
+    lastReadBytes = buffer.readableBytes();
+    if (lastReadBytes > 1) {
+      decode(ctx, buffer.readRetainedSlice(lastReadBytes - 1), lastReadBytes);
+    }
+    decode(ctx, buffer, 0);
+  }
+
+  private void decode(ChannelHandlerContext ctx, ByteBuf part, int newRemainingBytesMax) {
+    bytes += part.readableBytes();
+    remainingBytesMax = newRemainingBytesMax;
+    ctx.fireChannelRead(part);
   }
 
   /** Records an object that the decoder has produced. */
@@ -40,8 +57,7 @@ final class UnparsedInput extends ChannelInboundHandlerAdapter {
         (object instanceof HttpRequest head ? headBytes(head) : 0)
             + (object instanceof HttpContent content ? content.content().readableBytes() : 0L)
             + (object instanceof WebSocketFrame frame ? frameBytes(frame) : 0);
-    // The object ended in the last read, which bounds the error of the estimate.
-    bytes = Math.clamp(bytes - size, 0, lastReadBytes);
+    bytes = Math.clamp(bytes - size, 0, remainingBytesMax);
   }
 
   /** Returns the size of a client's frame, with its mask and its length (RFC 6455, 5.2). */
