@@ -13,6 +13,8 @@ import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -38,6 +40,7 @@ final class ResponseTransfer {
   private final Reservation memory;
   private volatile @Nullable MessageEncoder encoder;
   private volatile boolean progressed;
+  private volatile @Nullable Future<?> stallCheck;
 
   // Each step is scheduled by the previous one, so these fields need no lock.
   private WorkerPool encoders;
@@ -58,8 +61,12 @@ final class ResponseTransfer {
    */
   void readTables(Readers readers, StateFiles.Pin files) {
     encoders = readers.pool;
-    call.onEnd(files::close);
     closeWhenStalled(files);
+    call.onEnd(() -> {
+      files.close();
+      // The timer would retain the call, which is no longer charged to the budget.
+      Objects.requireNonNull(stallCheck).cancel(false);
+    });
   }
 
   private void closeWhenStalled(StateFiles.Pin files) {
@@ -72,7 +79,7 @@ final class ResponseTransfer {
           }
         };
     progressed = false;
-    var _ = call.executor().schedule(check, STALL_SECONDS, TimeUnit.SECONDS);
+    stallCheck = call.executor().schedule(check, STALL_SECONDS, TimeUnit.SECONDS);
   }
 
   /** Returns whether the reservation covers a read in progress, which it enlarges if it can. */
@@ -90,11 +97,15 @@ final class ResponseTransfer {
    * caller must drop its messages and create them again in {@code granted}, which must not block.
    */
   boolean reserve(long messageBytes, Runnable granted) {
-    if (memory.bytes() > 0) {
-      // The messages may have grown, but two calls that hold memory must not wait for each other.
+    long bytes = Math.min(messageBytes + pieceBytes, call.memory().reservationBytesMax());
+    // A range that grows slowly must not lose its turn again and again.
+    if (bytes - bytes / 16 <= memory.bytes()) {
       return true;
     }
-    long bytes = Math.min(messageBytes + pieceBytes, call.memory().reservationBytesMax());
+    if (memory.bytes() > 0 && !memory.tryResize(bytes)) {
+      // The messages have grown, and two calls that hold memory must not wait for each other.
+      memory.release();
+    }
     boolean reserved = memory.resize(bytes, granted);
     if (!call.isOpen()) {
       release();
