@@ -42,6 +42,13 @@ public final class RawHttp implements AutoCloseable {
     }
   }
 
+  /** Takes over a connected socket, which may use TLS. */
+  RawHttp(Socket socket) throws IOException {
+    this.socket = socket;
+    socket.setSoTimeout(TestSettings.LONG_MILLIS);
+    in = new BufferedInputStream(socket.getInputStream());
+  }
+
   public Reply post(String path, String body) {
     send(request("POST", path, body));
     return receiveWhole();

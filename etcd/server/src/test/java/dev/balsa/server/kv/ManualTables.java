@@ -17,13 +17,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** A store whose tables a test writes, and whose reads it can delay or fail. Thread-safe. */
 public final class ManualTables {
   public final Store store = new Store(TableSettings.of(0, new BlockCache(1 << 20)));
-  final Set<StateFiles.Pin> pins = ConcurrentHashMap.newKeySet();
+  public final Set<StateFiles.Pin> pins = ConcurrentHashMap.newKeySet();
   public final AtomicLong readBytes = new AtomicLong();
   public volatile Runnable beforeRead = () -> {};
+  public volatile Consumer<StateFiles.Pin> onPin = _ -> {};
   private final Map<String, byte[]> contents = new ConcurrentSkipListMap<>();
 
   /** Moves everything to tables. No command may be applied meanwhile. */
@@ -85,6 +87,7 @@ public final class ManualTables {
             }
           };
       pins.add(pin);
+      onPin.accept(pin);
       return pin;
     }
   }

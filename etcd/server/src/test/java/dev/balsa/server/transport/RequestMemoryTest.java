@@ -18,6 +18,8 @@ import dev.balsa.server.GrpcTestServer;
 import dev.balsa.server.RawHttp;
 import dev.balsa.server.TestServer;
 import dev.balsa.server.TestSettings;
+import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.kv.ManualTables;
 import dev.balsa.server.transport.RawHttp2.Frame;
 import dev.balsa.testing.Await;
 import java.io.ByteArrayOutputStream;
@@ -188,6 +190,51 @@ class RequestMemoryTest {
       client.send(WINDOW_UPDATE, 0, 0, new byte[] {1, 0, 0, 0});
       for (int i = 0; i < calls; i++) {
         assertThat(client.await(Frame::isTrailers).payload()).doesNotContain("balsa");
+      }
+    }
+  }
+
+  /** A value in memory is shared with the store, but each read of a table makes a copy. */
+  @Test
+  void readsThatGrowWhileTheyWaitStayWithinTheBudget() throws IOException {
+    ManualTables tables = new ManualTables();
+    ServerSettings settings = TestSettings.SERVER.withMemoryBytes(BUDGET_BYTES);
+    byte[] range = RawHttp2.prefixed(GrpcTestServer.ALL);
+    int canceled = 80;
+    int calls = 140;
+    try (GrpcTestServer port =
+            new GrpcTestServer(new TestServer(TestServer.alone(tables.store), settings, () -> 0));
+        RawHttp2 client = new RawHttp2(port.served)) {
+      port.put("b", 200_000);
+      for (int stream = 1; stream < 2 * calls; stream += 2) {
+        client.open(stream, "KV/Range");
+        client.send(DATA, END_STREAM, stream, range);
+      }
+      client.await(frame -> frame.type() == DATA);
+      client.sync();
+      synchronized (port.served.cluster) {
+        tables.spill();
+      }
+
+      ByteArrayOutputStream resets = new ByteArrayOutputStream();
+      for (int stream = 1; stream < 2 * canceled; stream += 2) {
+        resets.writeBytes(RawHttp2.frame(RST_STREAM, 0, stream, new byte[] {0, 0, 0, 8}));
+      }
+      client.socket.getOutputStream().write(resets.toByteArray());
+      client.await(frame -> frame.type() == HEADERS && frame.stream() > 2 * canceled);
+      Await.until(
+          "the reads that received memory have run again",
+          () ->
+              Objects.requireNonNull(port.served.get("/metrics"))
+                  .body()
+                  .lines()
+                  .filter(line -> line.matches("balsa_limit_usage.*(worker|reader)_threads.*"))
+                  .allMatch(line -> line.endsWith(" 0")));
+      client.send(SETTINGS, 0, 0, new byte[] {0, 4, 1, 0, 0, 0});
+      client.send(WINDOW_UPDATE, 0, 0, new byte[] {2, 0, 0, 0});
+      for (int i = canceled; i < calls; i++) {
+        Frame trailers = client.await(frame -> frame.isTrailers() && frame.stream() > 2 * canceled);
+        assertThat(trailers.payload()).doesNotContain("balsa");
       }
     }
   }
