@@ -13,8 +13,11 @@ import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +41,7 @@ final class ResponseTransfer {
   private final Reservation memory;
   private volatile @Nullable MessageEncoder encoder;
   private volatile boolean progressed;
+  private volatile @Nullable Future<?> stallCheck;
 
   // Each step is scheduled by the previous one, so these fields need no lock.
   private WorkerPool encoders;
@@ -52,14 +56,18 @@ final class ResponseTransfer {
   }
 
   /**
-   * Prepares for messages that read tables as they are encoded. Call it before {@link #start}.
+   * Prepares for messages that read a view as they are encoded. Call it before {@link #start}.
    *
    * @param files closed when the call ends or stalls
    */
-  void readTables(Readers readers, StateFiles.Pin files) {
+  void readFrom(Readers readers, StateFiles.Pin files) {
     encoders = readers.pool;
-    call.onEnd(files::close);
     closeWhenStalled(files);
+    call.onEnd(() -> {
+      files.close();
+      // The timer would retain the call, which is no longer charged to the budget.
+      Objects.requireNonNull(stallCheck).cancel(false);
+    });
   }
 
   private void closeWhenStalled(StateFiles.Pin files) {
@@ -72,7 +80,7 @@ final class ResponseTransfer {
           }
         };
     progressed = false;
-    var _ = call.executor().schedule(check, STALL_SECONDS, TimeUnit.SECONDS);
+    stallCheck = call.executor().schedule(check, STALL_SECONDS, TimeUnit.SECONDS);
   }
 
   /** Returns whether the reservation covers a read in progress, which it enlarges if it can. */
@@ -90,11 +98,15 @@ final class ResponseTransfer {
    * caller must drop its messages and create them again in {@code granted}, which must not block.
    */
   boolean reserve(long messageBytes, Runnable granted) {
-    if (memory.bytes() > 0) {
-      // The messages may have grown, but two calls that hold memory must not wait for each other.
+    long bytes = Math.min(messageBytes + pieceBytes, call.memory().reservationBytesMax());
+    // A range that grows slowly must not lose its turn again and again.
+    if (bytes - bytes / 16 <= memory.bytes()) {
       return true;
     }
-    long bytes = Math.min(messageBytes + pieceBytes, call.memory().reservationBytesMax());
+    if (memory.bytes() > 0 && !memory.tryResize(bytes)) {
+      // The messages have grown, and two calls that hold memory must not wait for each other.
+      memory.release();
+    }
     boolean reserved = memory.resize(bytes, granted);
     if (!call.isOpen()) {
       release();
@@ -118,17 +130,24 @@ final class ResponseTransfer {
    */
   static Iterator<LazyMessage> only(LazyMessage response) {
     if (response.sizeBytes() > Integer.MAX_VALUE) {
-      throw new ApiException(
-          ApiError.of(
-              ApiError.RESOURCE_EXHAUSTED,
-              "balsa: the response exceeds 2 GiB; request a smaller range or set a limit"));
+      throw new ApiException(ApiError.RESPONSE_TOO_LARGE);
     }
     return List.of(response).iterator();
   }
 
-  /** Like {@link #start(Iterator, long)}, for a unary response that a worker thread creates. */
+  /**
+   * Like {@link #start(Iterator, long)}, for a unary response that the encoding thread creates.
+   *
+   * @param messageBytes the memory of what the response is created from
+   */
   void start(Supplier<LazyMessage> response, long messageBytes) {
-    start(Stream.of(response).map(each -> only(each.get()).next()).iterator(), messageBytes);
+    Function<Supplier<LazyMessage>, LazyMessage> create =
+        supplier -> {
+          LazyMessage message = only(supplier.get()).next();
+          charge(messageBytes + message.ownBytes());
+          return message;
+        };
+    start(Stream.of(response).map(create).iterator(), messageBytes);
   }
 
   /**
