@@ -145,7 +145,8 @@ enum Flag {
       TUNING,
       "N",
       "15000000",
-      "Maximum work of a transaction or sorted range, as a number of scanned keys; at least 100000. A write is also limited to 2000000."),
+      "Maximum work of a transaction or sorted range, as a number of scanned keys; at least "
+          + "100000. A write is also limited to 2000000."),
   MAX_SESSIONS(TUNING, "N", "10000", "Maximum number of sessions of Balsa's Java clients."),
   MAX_SESSION_BYTES(
       TUNING,

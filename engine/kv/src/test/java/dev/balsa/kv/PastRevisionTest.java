@@ -68,21 +68,18 @@ class PastRevisionTest {
   private Request write(SplittableRandom random, int step) {
     Bytes key = key(random);
     Bytes value = Bytes.utf8("v" + step);
-    switch (random.nextInt(20)) {
-      case 0, 1, 2 -> {
-        pairs.remove(key);
-        return DeleteRangeRequest.of(key);
-      }
-      case 3 -> {
-        Bytes end = KeyRange.prefixEnd(key);
-        pairs.keySet().removeIf(KeyRange.of(key, end)::contains);
-        return new DeleteRangeRequest(key, end, false);
-      }
-      default -> {
-        pairs.put(key, value);
-        return PutRequest.of(key, value);
-      }
+    int chance = random.nextInt(20);
+    if (chance < 3) {
+      pairs.remove(key);
+      return DeleteRangeRequest.of(key);
     }
+    if (chance == 3) {
+      Bytes end = KeyRange.prefixEnd(key);
+      pairs.keySet().removeIf(KeyRange.of(key, end)::contains);
+      return new DeleteRangeRequest(key, end, false);
+    }
+    pairs.put(key, value);
+    return PutRequest.of(key, value);
   }
 
   /** Short keys are written often, are prefixes of long ones, and have the bytes of the escapes. */
