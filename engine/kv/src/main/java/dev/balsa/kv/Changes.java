@@ -233,8 +233,9 @@ final class Changes {
   private DeleteRangeResponse deleteRange(DeleteRangeRequest request) {
     RevisionView view = current();
     KeyRange keys = request.keys();
-    budget.lookUp(Bytes.EMPTY, 2);
+    budget.lookUp(keys.from(), 1);
     if (!request.rangeEnd().isEmpty()) {
+      budget.lookUp(keys.from(), 1);
       budget.expectChanges(view.tree().count(keys));
     }
     view.tree()

@@ -24,6 +24,9 @@ record RevisionView(StoreView store, KeyIndex tree, long pastRevision) {
   /** The lookups for starting to iterate over changed keys, which searches tables and memory. */
   private static final int CHANGED_KEYS_LOOKUPS = 3;
 
+  /** A changed key is read several times, in each table that has versions of it. */
+  private static final int CHANGED_KEY_BYTES_PER_VISIT = 8;
+
   /** The lookups for finding a key by its rank, which is a search of searches. */
   private static final int RANK_LOOKUPS = 16;
 
@@ -120,7 +123,7 @@ record RevisionView(StoreView store, KeyIndex tree, long pastRevision) {
 
   private static NetChange nextChange(ChangedKeys changes, RequestBudget budget) {
     NetChange change = changes.next();
-    budget.load(change.key().length());
+    budget.visit(RequestBudget.LOAD_VISITS + change.key().length() / CHANGED_KEY_BYTES_PER_VISIT);
     return change;
   }
 }

@@ -72,11 +72,17 @@ class CommandTimeTest {
           30_000,
           i -> i % 260 == 0 ? Fixtures.put("u" + i, "") : Fixtures.delete("t" + (100_000 + i), ""));
 
+      long beforeLongKeys = store.revision();
+      load(directory, 15_500, i -> Fixtures.put("x" + i % 500 + "\0".repeat(1000), ""));
+
       Map<String, Request> commands = new LinkedHashMap<>();
       commands.put("empty prefixes at revision 2", nested(() -> Fixtures.range("e", "f").at(2)));
       commands.put("keys at a past revision", nested(() -> Fixtures.range(anyKey(), "").at(past)));
       commands.put(
           "counts at a past revision", nested(() -> Fixtures.range("k", "l").at(past).counting()));
+      commands.put(
+          "long keys with many versions",
+          nested(() -> Fixtures.range("x", "y").at(beforeLongKeys).counting()));
       commands.put("comparisons of values", comparisons("v", "w", Compare.Target.VALUE));
       commands.put("comparisons of revisions", comparisons("k", "l", Compare.Target.MOD));
       commands.put(

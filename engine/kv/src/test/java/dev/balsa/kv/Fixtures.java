@@ -82,10 +82,12 @@ public final class Fixtures {
     private final TableMember member;
     public final Store store;
     private long index;
+    private int spillInterval = 1;
 
     /** Creates a store that has tables if {@link TinyTables} is enabled. */
     public Log() {
       this(TinyTables.ENABLED ? MemoryFiles.tinySettings(1) : TableSettings.IN_MEMORY);
+      spillInterval = SPILL_INTERVAL;
     }
 
     Log(TableSettings settings) {
@@ -99,7 +101,7 @@ public final class Fixtures {
 
     public Response apply(Command command) {
       // With tiny tables, the cost of a spill grows with the store, so long tests spill less often.
-      if (index < SPILL_INTERVAL || index % SPILL_INTERVAL == 0) {
+      if (index < spillInterval || index % spillInterval == 0) {
         member.step();
       }
       return Commands.decodeResponse(store.apply(entry(Commands.encode(command))));

@@ -13,7 +13,6 @@ import dev.balsa.kv.requests.RangeRequest.SortTarget;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.table.BlockCache;
-import dev.balsa.kv.table.MemoryFiles;
 import dev.balsa.kv.table.Table;
 import dev.balsa.kv.table.TableName;
 import dev.balsa.kv.table.TableSettings;
@@ -39,18 +38,29 @@ class PastRevisionTest {
   private final RecentCounts counts = new RecentCounts();
 
   @ParameterizedTest
-  @CsvSource({"1, 1500, 5", "2, 1500, 40", "3, 75000, 3000"})
-  void readsMatchCopiesAndCostTheSameWithTables(long seed, int steps, int spillChanges) {
+  @CsvSource({"1, 900, 5, 64", "2, 1500, 40, 64", "3, 75000, 3000, 1024"})
+  void readsMatchCopiesAndCostTheSameWithTables(
+      long seed, int steps, int spillChanges, int blockBytes) {
     SplittableRandom random = new SplittableRandom(seed);
-    Fixtures.Log inTables =
-        new Fixtures.Log(MemoryFiles.tinySettings(seed).withSpill(spillChanges, 1 << 30));
+    var settings =
+        new TableSettings(
+            0,
+            spillChanges,
+            1 << 30,
+            blockBytes,
+            8 * blockBytes,
+            1 << 20,
+            8,
+            new BlockCache(1 << 20),
+            new SplittableRandom(seed)::nextLong);
+    Fixtures.Log inTables = new Fixtures.Log(settings);
     for (int step = 1; step <= steps; step++) {
       Request request = step % (steps / 3) == 7 && step > 7 ? compaction() : write(random, step);
       assertThat(inTables.apply(request)).isEqualTo(inMemory.apply(request));
       if (random.nextInt(steps / 100) == 0) {
         copies.put(inMemory.store.revision(), new TreeMap<>(pairs));
       }
-      if (!copies.isEmpty() && random.nextInt(steps / 500) == 0) {
+      if (!copies.isEmpty() && random.nextInt(steps / 300) == 0) {
         RangeRequest read = read(random);
         assertThat(check(inTables.store.view(), read))
             .as("the price of %s", read)

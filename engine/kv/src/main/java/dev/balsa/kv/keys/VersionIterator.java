@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * the table holds. Not thread-safe.
  */
 final class VersionIterator extends LookaheadIterator<NetChange> {
-  /** The number of versions of one key after which a search is cheaper than a scan. */
-  private static final int SCANNED_VERSIONS_MAX = 32;
+  /** The size of the entry keys of one changed key after which a search is cheaper than a scan. */
+  private static final int SCANNED_BYTES_MAX = 2048;
 
   private final Table table;
   private final long revision;
@@ -50,9 +50,10 @@ final class VersionIterator extends LookaheadIterator<NetChange> {
     Bytes payload = cursor.payload();
     KeyValue before = payload.isEmpty() ? null : KeyTables.decode(key, payload);
     long pairs = before == null ? 0 : 1;
-    int scanned = 0;
+    int scannedBytes = 0;
     do {
-      if (++scanned == SCANNED_VERSIONS_MAX) {
+      scannedBytes += first.length();
+      if (scannedBytes > SCANNED_BYTES_MAX) {
         Bytes afterLast = VersionTables.entryKey(key, Long.MAX_VALUE, 0);
         pairs += table.weightBefore(afterLast) - cursor.weightBefore();
         cursor = table.cursor(afterLast, revision + 1);

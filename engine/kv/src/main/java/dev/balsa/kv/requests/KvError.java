@@ -38,7 +38,7 @@ public enum KvError {
       13, Code.INVALID_ARGUMENT, "balsa: response is too large; request fewer keys, or keys only"),
   /** The request would visit more than {@link StoreLimits#visitedKeysMax()} keys. */
   TOO_MANY_KEYS(
-      14, Code.INVALID_ARGUMENT, "balsa: request scans too many keys; use a smaller range"),
+      14, Code.INVALID_ARGUMENT, "balsa: request scans too many keys; use fewer or smaller ranges"),
   /** The command cannot be decoded. */
   MALFORMED(15, Code.INVALID_ARGUMENT, "balsa: malformed command"),
   /** The value is not an integer, or the sum overflows. */

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  * is pinned. Access by index takes linear time. Immutable.
  */
 public final class PairList extends AbstractList<KeyValue> {
+  /** A scan holds up to about this many keys, in the blocks of its tables and for reversing. */
+  public static final int HELD_KEYS = 48;
+
   private final int size;
   private final Function<BooleanSupplier, Iterator<KeyValue>> scan;
   private final UnaryOperator<KeyValue> loader;

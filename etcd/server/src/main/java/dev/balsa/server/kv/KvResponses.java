@@ -36,7 +36,7 @@ import java.util.function.BooleanSupplier;
 final class KvResponses {
   private final BooleanSupplier isCanceled;
   private long pairsBytes;
-  private long loadedBytesMax;
+  private long heldBytesMax;
 
   KvResponses(BooleanSupplier isCanceled) {
     this.isCanceled = isCanceled;
@@ -75,20 +75,23 @@ final class KvResponses {
       return LazyMessage.of(others.build());
     }
     long earlierBytes = pairsBytes;
-    long earlierLoadedBytes = loadedBytesMax;
+    long earlierHeldBytes = heldBytesMax;
     PairList.scan(pairs, isCanceled).forEach(this::count);
     return LazyMessage.of(
         others,
         field,
         () -> PairList.load(pairs, isCanceled).<Object>map(Protos::pair).iterator(),
         pairsBytes - earlierBytes,
-        // The encoder holds one loaded value at a time.
-        loadedBytesMax - earlierLoadedBytes);
+        // The encoder scans one list at a time, and holds one loaded value.
+        heldBytesMax - earlierHeldBytes);
   }
 
   private void count(KeyValue pair) {
     pairsBytes += LazyMessage.elementBytes(Protos.sizeBytes(pair));
-    loadedBytesMax = Math.max(loadedBytesMax, pair.hasValue() ? 0 : pair.valueLength());
+    long heldBytes =
+        (pair.hasValue() ? 0 : pair.valueLength())
+            + (long) PairList.HELD_KEYS * pair.key().length();
+    heldBytesMax = Math.max(heldBytesMax, heldBytes);
     if (pairsBytes > Integer.MAX_VALUE) {
       throw new ApiException(ApiError.RESPONSE_TOO_LARGE);
     }

@@ -27,6 +27,7 @@ final class RangeStream implements Iterator<LazyMessage> {
   private final RangeResponse response;
   private final ResponseHeader header;
   private final Iterator<KeyValue> pairs;
+  private long keyBytesMax;
   private boolean ended;
 
   private RangeStream(Call call, RangeResponse response, ResponseHeader header) {
@@ -75,6 +76,7 @@ final class RangeStream implements Iterator<LazyMessage> {
     while (bytes < CHUNK_BYTES && pairs.hasNext()) {
       chunk.add(pairs.next());
       bytes += chunk.getLast().sizeBytes();
+      keyBytesMax = Math.max(keyBytesMax, chunk.getLast().key().length());
     }
     var others = dev.balsa.etcd.rpc.RangeResponse.newBuilder();
     ended = !pairs.hasNext();
@@ -86,7 +88,7 @@ final class RangeStream implements Iterator<LazyMessage> {
             others,
             KVS_FIELD_NUMBER,
             () -> chunk.stream().<Object>map(Protos::pair).iterator(),
-            bytes);
+            bytes + PairList.HELD_KEYS * keyBytesMax);
     return LazyMessage.nesting(
         RangeStreamResponse.newBuilder(),
         RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER,

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a large response, or the messages of a stream, in pieces (decision 0071). A piece is
- * encoded on a worker thread, directly into the buffer that the transport writes, and only after
+ * encoded off the event loop, directly into the buffer that the transport writes, and only after
  * the previous piece has been written. A client that stops reading therefore holds one piece.
  * Thread-safe.
  */

@@ -138,13 +138,13 @@ class ReadsFromDiskTest {
   void keysLargerThanTheMemoryBudgetAreServedUnlessTheyAreSorted(boolean inTables)
       throws IOException {
     cluster.await(port.local.propose(new LeaseGrantRequest(LEASE, 1000)));
-    put(40, 1, "x".repeat(50_000), LEASE);
+    put(400, 1, "x".repeat(5_000), LEASE);
     if (inTables) {
       spill();
     }
     assertThat(tables.store.view().hasTables()).isEqualTo(inTables);
     List<KeyValue> all = port.range(ALL).getKvsList();
-    assertThat(all).hasSize(40);
+    assertThat(all).hasSize(400);
     assertThat(
             port.range(ALL.toBuilder().setSortOrder(RangeRequest.SortOrder.DESCEND).build())
                 .getKvsList())
@@ -154,12 +154,12 @@ class ReadsFromDiskTest {
         .isEqualTo(all.stream().map(KeyValue::getKey).toList());
 
     RangeRequest.Builder past = ALL.toBuilder().setRevision(tables.store.revision());
-    put(40, 2, "x".repeat(50_000), 0);
+    put(400, 2, "x".repeat(5_000), 0);
     assertThat(port.range(past.build()).getKvsList()).isEqualTo(all);
 
     assertTooLarge(() -> port.range(SORTED));
     assertThat(port.range(SORTED.toBuilder().setLimit(5).build()).getKvsList()).hasSize(5);
-    assertThat(streamAll().getKvsList()).hasSize(40);
+    assertThat(streamAll().getKvsList()).hasSize(400);
   }
 
   @Test
