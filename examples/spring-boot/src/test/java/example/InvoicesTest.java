@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 
-@SpringBootTest(properties = "ledger=target/test-ledger.txt")
+@SpringBootTest(properties = {"balsa.local=true", "ledger=target/test-ledger.txt"})
 class InvoicesTest {
   @Test
   void numbersAreConsecutive(@Autowired Invoices invoices) throws Exception {

@@ -15,9 +15,12 @@ import org.springframework.context.annotation.Import;
  *   <li>{@code balsa.endpoints} selects a client, which requires {@code dev.balsa:balsa-client}.
  *   <li>{@code balsa.members} or {@code balsa.stateful-set.service-domain} selects an embedded
  *       {@link BalsaMember}.
- *   <li>With neither, a single local member with a temporary directory serves tests and
+ *   <li>{@code balsa.local=true} selects a single member with a temporary directory, for tests and
  *       development.
  * </ul>
+ *
+ * <p>The application fails to start unless exactly one of these is set, or it defines its own
+ * {@code Balsa} bean. It also fails if a {@code balsa.*} property is unknown.
  *
  * <p>Balsa starts before the beans that use it. It is closed after the web server, the schedulers
  * and the executors have stopped and the application's beans have been destroyed.

@@ -15,6 +15,8 @@ import org.springframework.util.unit.DataSize;
  * The {@code balsa.*} properties. The descriptions below become the configuration metadata, so they
  * are plain text. Paths are strings because Spring would look up a {@code Path} as a resource.
  *
+ * @param local Whether to start a single member with a temporary directory, which shares no locks
+ *     or data with other instances. Only for tests and development.
  * @param endpoints Client addresses (host:port) of a Balsa or etcd cluster. Selects the client,
  *     which requires dev.balsa:balsa-client.
  * @param username User name of the client.
@@ -45,8 +47,9 @@ import org.springframework.util.unit.DataSize;
  *     after their scheduler has stopped.
  * @param probes Whether the application's readiness and liveness include Balsa's.
  */
-@ConfigurationProperties("balsa")
+@ConfigurationProperties(prefix = "balsa", ignoreUnknownFields = false)
 record BalsaProperties(
+    boolean local,
     @DefaultValue List<String> endpoints,
     @Nullable String username,
     @Nullable String password,
@@ -106,7 +109,7 @@ record BalsaProperties(
   /**
    * Returns the selected mode.
    *
-   * @throws InvalidSettingsException if the properties select several, or only part of one
+   * @throws InvalidSettingsException if the properties select none, several, or only part of one
    */
   Mode mode() {
     boolean isMember = !members.isEmpty() || statefulSet != null;
@@ -117,20 +120,33 @@ record BalsaProperties(
               + " selects an embedded member.",
           "Remove one of them.");
     }
+    reject(
+        local && (isMember || !endpoints.isEmpty()),
+        "balsa.local is set, but a cluster is also configured.",
+        "Set balsa.local only in tests and development profiles.");
     if (!endpoints.isEmpty()) {
       return Mode.CLIENT;
     }
+    reject(
+        (isMember || local) && (username != null || password != null),
+        "balsa.username and balsa.password apply only to a client, and do not protect a member.",
+        "Remove them, or set balsa.endpoints. Members authenticate each other with balsa.tls.");
     if (isMember) {
       return Mode.MEMBER;
     }
     // If a deployment lost its addresses, each instance would silently grant its own locks.
-    String action = "Set balsa.members or balsa.endpoints, or remove it to start a local member.";
+    String action = "Set balsa.members or balsa.endpoints, or remove it.";
     reject(id != null, "balsa.id is set, but no cluster is configured.", action);
     reject(directory != null, "balsa.directory is set, but no cluster is configured.", action);
     reject(listen != null, "balsa.listen is set, but no cluster is configured.", action);
     reject(join, "balsa.join is set, but no cluster is configured.", action);
     reject(tls != null, "balsa.tls is set, but no cluster is configured.", action);
     reject(username != null, "balsa.username is set, but no cluster is configured.", action);
+    reject(
+        !local,
+        "No cluster is configured: balsa.endpoints and balsa.members are missing or empty.",
+        "Set one of them, or balsa.stateful-set.service-domain. For tests and development, set"
+            + " balsa.local=true.");
     return Mode.LOCAL;
   }
 
@@ -189,7 +205,7 @@ record BalsaProperties(
     if (insecurePlaintext) {
       builder.insecurePlaintext();
     }
-    ifSet(clusterName, builder::clusterName);
+    ifSet(clusterName, name -> builder.clusterName(resolved(name, "cluster-name")));
     ifSet(listen, builder::listen);
     ifSet(electionTimeout, builder::electionTimeout);
     ifSet(heartbeatInterval, builder::heartbeatInterval);
@@ -214,11 +230,20 @@ record BalsaProperties(
   }
 
   private static Path path(@Nullable String value, String property) {
-    return Path.of(required(value, property));
+    return Path.of(resolved(required(value, property), property));
+  }
+
+  /** Spring keeps a placeholder that it cannot resolve, and that text is a valid path or name. */
+  private static String resolved(String value, String property) {
+    reject(
+        value.contains("${"),
+        "balsa." + property + " has an unresolved placeholder: " + value + ".",
+        "Define the variable or property that it names.");
+    return value;
   }
 
   private static <T> T required(@Nullable T value, String property) {
-    if (value == null || value.toString().isEmpty()) {
+    if (value == null || value.toString().isBlank()) {
       throw new InvalidSettingsException(
           "The other balsa properties require balsa." + property + ".", "Set it.");
     }

@@ -13,9 +13,16 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
@@ -67,6 +74,7 @@ class InstanceConfiguration {
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     BalsaMember member =
         properties.mode() == Mode.LOCAL ? startLocal(builder, shutdown) : builder.start();
+    shutdown.add(() -> Shutdown.LOG.info("Closed Balsa member " + member.self().id()));
     shutdown.add(member);
     return member;
   }
@@ -86,7 +94,8 @@ class InstanceConfiguration {
                 + address
                 + ". It shares no locks or data with other instances, and deletes "
                 + directory
-                + " at shutdown. In production, set balsa.members or balsa.endpoints.");
+                + " at shutdown. In production, replace balsa.local with balsa.members or"
+                + " balsa.endpoints.");
         return member;
       } catch (BalsaStartException failed) {
         // Another process can take the port between the probe and the start.
@@ -104,8 +113,24 @@ class InstanceConfiguration {
     }
   }
 
+  /** Reports a misspelled property before its consequences, and without its value. */
   private static Mode mode(ConditionContext context) {
-    return Binder.get(context.getEnvironment()).bindOrCreate("balsa", BalsaProperties.class).mode();
+    var strict =
+        new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter());
+    try {
+      return Binder.get(context.getEnvironment())
+          .bindOrCreate("balsa", Bindable.of(BalsaProperties.class), strict)
+          .mode();
+    } catch (BindException failed) {
+      if (failed.getCause() instanceof UnboundConfigurationPropertiesException unknown) {
+        throw new InvalidSettingsException(
+            unknown.getUnboundProperties().stream()
+                .map(property -> property.getName().toString())
+                .collect(Collectors.joining(", ", "Unknown properties: ", ".")),
+            "Correct or remove them.");
+      }
+      throw failed;
+    }
   }
 
   static final class OnClient implements Condition {

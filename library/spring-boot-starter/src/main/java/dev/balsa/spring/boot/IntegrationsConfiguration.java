@@ -1,7 +1,5 @@
 package dev.balsa.spring.boot;
 
-import static java.lang.System.Logger.Level.WARNING;
-
 import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
 import dev.balsa.micrometer.BalsaMetrics;
@@ -108,8 +106,7 @@ class IntegrationsConfiguration {
       // A scheduler on virtual threads does not wait for its tasks, nor does one that timed out.
       shutdown.add(() -> {
         if (!provider.awaitUnlocked(properties.shutdownTimeout())) {
-          BalsaAutoConfiguration.LOGGER.log(
-              WARNING,
+          Shutdown.LOG.warn(
               "A ShedLock task is still running after balsa.shutdown-timeout."
                   + " Its lock remains held until lockAtMostFor has elapsed.");
         }

@@ -1,9 +1,9 @@
 package dev.balsa.spring.boot;
 
-import static java.lang.System.Logger.Level.WARNING;
-
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -17,6 +17,9 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
  * this class is one.
  */
 final class Shutdown implements BeanFactoryPostProcessor, DisposableBean {
+  /** After a signal, the JDK closes java.util.logging, and with it System.Logger, too early. */
+  static final Log LOG = LogFactory.getLog(Shutdown.class);
+
   private final Deque<AutoCloseable> steps = new ConcurrentLinkedDeque<>();
 
   /** Adds a step that runs before those that were added earlier. */
@@ -36,7 +39,7 @@ final class Shutdown implements BeanFactoryPostProcessor, DisposableBean {
       } catch (InterruptedException interrupted) {
         wasInterrupted = true;
       } catch (Exception failure) {
-        BalsaAutoConfiguration.LOGGER.log(WARNING, "Balsa did not shut down cleanly", failure);
+        LOG.warn("Balsa did not shut down cleanly", failure);
       }
     }
     if (wasInterrupted) {

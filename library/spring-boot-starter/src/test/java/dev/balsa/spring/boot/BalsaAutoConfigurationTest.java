@@ -53,7 +53,7 @@ class BalsaAutoConfigurationTest {
 
   @Test
   @ExtendWith(OutputCaptureExtension.class)
-  void withoutPropertiesALocalMemberStartsAndCleansUp(CapturedOutput output) {
+  void aLocalMemberStartsAndCleansUp(CapturedOutput output) {
     // The JDK's console handler keeps the standard error stream that it was created with.
     var log = Logger.getLogger(BalsaAutoConfiguration.class.getName());
     var handler = new ConsoleHandler();
@@ -63,7 +63,7 @@ class BalsaAutoConfigurationTest {
     try {
       runner
           .withBean(MemberBuilderCustomizer.class, () -> builder -> builder.clusterName("custom"))
-          .withPropertyValues("balsa.cluster-name=overridden")
+          .withPropertyValues("balsa.local=true", "balsa.cluster-name=overridden")
           .run(context -> {
             member.set(context.getBean(BalsaMember.class));
             assertThat(member.get().waitUntilReady(Await.TIMEOUT)).isTrue();
@@ -107,6 +107,7 @@ class BalsaAutoConfigurationTest {
   @Test
   void customizerRegistersMachineAndEndpointAddsMember() {
     runner
+        .withPropertyValues("balsa.local=true")
         .withBean(MemberBuilderCustomizer.class, () -> builder -> builder.machine(Sum::new))
         .run(context -> {
           BalsaMember first = context.getBean(BalsaMember.class);
@@ -159,6 +160,7 @@ class BalsaAutoConfigurationTest {
   @Test
   void theFrameworksAreOptional() {
     runner
+        .withPropertyValues("balsa.local=true")
         .withClassLoader(
             new FilteredClassLoader(
                 "io.micrometer",
