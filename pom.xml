@@ -98,6 +98,7 @@
     <version.hdrhistogram>2.2.2</version.hdrhistogram>
     <!-- Jackson 3.2 needs newer annotations than Spring Boot 3.5 manages; see decision 0057. -->
     <version.jackson>3.1.10</version.jackson>
+    <version.jackson-2>2.21.4</version.jackson-2>
     <version.jackson-annotations-spring-boot>2.21</version.jackson-annotations-spring-boot>
     <version.jackson-spring-boot-4>3.1.9</version.jackson-spring-boot-4>
     <version.jacoco>0.8.16</version.jacoco>
@@ -105,6 +106,7 @@
     <version.jazzer>0.30.0</version.jazzer>
     <version.jspecify>1.0.1</version.jspecify>
     <version.junit>6.1.3</version.junit>
+    <version.kotlin>2.3.20</version.kotlin>
     <version.maven-dependency-plugin>3.11.0</version.maven-dependency-plugin>
     <version.micrometer>1.15.0</version.micrometer>
     <version.netty>4.2.18.Final</version.netty>

@@ -4,7 +4,7 @@ module dev.balsa {
   requires static transitive org.jspecify;
   requires dev.balsa.kv;
   requires dev.balsa.net;
-  requires transitive tools.jackson.databind;
+  requires tools.jackson.databind;
 
   exports dev.balsa;
   exports dev.balsa.codec;

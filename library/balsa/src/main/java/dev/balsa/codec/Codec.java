@@ -2,8 +2,6 @@ package dev.balsa.codec;
 
 import dev.balsa.exception.CodecException;
 import java.util.Objects;
-import java.util.function.Function;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Converts values to bytes and back. A data structure stores exactly these bytes, so other
@@ -54,6 +52,9 @@ public interface Codec<T> {
    *       annotations such as {@code @JsonProperty} apply, except those for polymorphic types.
    *   <li>A value of a sealed interface is wrapped in the simple name of its class: {@code
    *       {"Deposit":{"account":"ann","cents":500}}}.
+   *   <li>A Kotlin data class is treated like a record, a sealed class like a sealed interface, and
+   *       an {@code object} remains a singleton. A nullable constructor property is omitted if it
+   *       is null, and is null if it is missing. Default values do not apply.
    *   <li>Fields and elements may be null, but the value itself may not. An empty {@code Optional}
    *       field is omitted.
    *   <li>Unknown and duplicate properties are rejected. So is a missing record component, unless
@@ -89,35 +90,6 @@ public interface Codec<T> {
     return JsonCodec.of(type.type());
   }
 
-  /**
-   * Returns a JSON codec that uses the application's Jackson mapper as it is configured.
-   *
-   * <p>The mapper must write the same value as the same bytes on every member, so it must order any
-   * hash maps and hash sets. It must not enable default typing, because any client of the cluster
-   * may have written its input. {@link #encode} rejects null, and a value that the mapper could not
-   * read back.
-   *
-   * @param <T> the type of the values
-   * @param mapper the mapper
-   * @param type the class of the values
-   * @return the codec
-   */
-  static <T> Codec<T> json(JsonMapper mapper, Class<T> type) {
-    return JsonCodec.of(mapper, type);
-  }
-
-  /**
-   * Returns a codec for a generic type, with the rules of {@link #json(JsonMapper, Class)}.
-   *
-   * @param <T> the type of the values
-   * @param mapper the mapper
-   * @param type a token such as {@code new TypeToken<List<Order>>() {}}
-   * @return the codec
-   */
-  static <T> Codec<T> json(JsonMapper mapper, TypeToken<T> type) {
-    return JsonCodec.of(mapper, type.type());
-  }
-
   /** {@return a codec that stores strings as UTF-8 without quotes, and rejects malformed text} */
   static Codec<String> utf8() {
     return TextCodec.UTF_8;
@@ -138,30 +110,60 @@ public interface Codec<T> {
 
   /** {@return a codec that stores a copy of a byte array unchanged} */
   static Codec<byte[]> bytes() {
-    return of(byte[]::clone, Function.identity());
+    return of(byte[]::clone, bytes -> bytes);
   }
 
   /**
-   * Returns a codec that consists of two functions.
+   * Returns a codec that consists of two functions, such as {@code mapper::writeValueAsBytes} and
+   * {@code bytes -> mapper.readValue(bytes, Order.class)} for a mapper of any Jackson version. The
+   * codec wraps their exceptions in a {@link CodecException}.
    *
    * @param <T> the type of the values
    * @param encode implements {@link #encode}
    * @param decode implements {@link #decode}
    * @return the codec
    */
-  static <T> Codec<T> of(Function<T, byte[]> encode, Function<byte[], T> decode) {
+  static <T> Codec<T> of(Conversion<T, byte[]> encode, Conversion<byte[], T> decode) {
     Objects.requireNonNull(encode, "encode");
     Objects.requireNonNull(decode, "decode");
     return new Codec<>() {
       @Override
       public byte[] encode(T value) {
-        return encode.apply(value);
+        return convert(encode, value, "cannot encode the value: ");
       }
 
       @Override
       public T decode(byte[] bytes) {
-        return decode.apply(bytes);
+        return convert(decode, bytes, "cannot decode the value: ");
       }
     };
+  }
+
+  private static <A, B> B convert(Conversion<A, B> conversion, A input, String problem) {
+    try {
+      return Objects.requireNonNull(conversion.apply(input), "the result is null");
+    } catch (CodecException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new CodecException(problem + e, e);
+    }
+  }
+
+  /**
+   * One direction of a codec; see {@link Codec#of}. Implementations must be thread-safe.
+   *
+   * @param <A> the type of the input
+   * @param <B> the type of the result
+   */
+  @FunctionalInterface
+  interface Conversion<A, B> {
+    /**
+     * Converts a value to bytes, or bytes to a value.
+     *
+     * @param input the value or the bytes
+     * @return the result, which must not be null
+     * @throws Exception if the input cannot be converted
+     */
+    B apply(A input) throws Exception;
   }
 }

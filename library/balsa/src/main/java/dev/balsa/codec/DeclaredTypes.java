@@ -92,7 +92,7 @@ final class DeclaredTypes {
       visit(type.getContentType());
     } else if (isPlatformClass(raw) || raw == Bytes.class) {
       throw unsupported(raw, "see Codec.json for the supported types, or use Codec.of");
-    } else if (SealedTypes.isSealedInterface(raw)) {
+    } else if (SealedTypes.isUnion(raw)) {
       visitPermitted(type);
     } else if (type.isAbstract()) {
       throw unsupported(raw, "it is abstract; use a sealed interface");

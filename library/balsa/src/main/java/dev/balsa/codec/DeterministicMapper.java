@@ -1,11 +1,15 @@
 package dev.balsa.codec;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.time.Month;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -24,9 +28,11 @@ import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.AnnotatedMethod;
 import tools.jackson.databind.introspect.AnnotatedParameter;
+import tools.jackson.databind.introspect.PotentialCreator;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.std.ToStringSerializer;
@@ -46,6 +52,7 @@ final class DeterministicMapper {
           .addModule(
               new SimpleModule()
                   .setSerializerModifier(new StableOrder())
+                  .setDeserializerModifier(new KotlinClasses.Singletons())
                   // Like every other enum, rather than as a number.
                   .addSerializer(Month.class, ToStringSerializer.instance)
                   .addAbstractTypeMapping(Set.class, LinkedHashSet.class))
@@ -107,12 +114,54 @@ final class DeterministicMapper {
   private static final class Introspector extends SealedTypes {
     private static final long serialVersionUID = 1;
 
-    /** Requires every constructor parameter that is not an {@link Optional}. */
+    /**
+     * Requires every constructor parameter that is not an {@link Optional}. A data class receives
+     * null for a missing object, which its constructor rejects unless the type is nullable.
+     */
     @Override
     public @Nullable Boolean hasRequiredMarker(MapperConfig<?> config, AnnotatedMember member) {
-      return (member instanceof AnnotatedParameter && member.getRawType() != Optional.class)
+      return (member instanceof AnnotatedParameter parameter
+              && member.getRawType() != Optional.class
+              && (member.getRawType().isPrimitive() || !isPrimary(parameter.getOwner())))
           ? Boolean.TRUE
           : super.hasRequiredMarker(config, member);
+    }
+
+    @Override
+    public @Nullable PotentialCreator findPreferredCreator(
+        MapperConfig<?> config,
+        AnnotatedClass type,
+        List<PotentialCreator> constructors,
+        List<PotentialCreator> factories,
+        Optional<PotentialCreator> withoutParameters) {
+      return constructors.stream()
+          .filter(each -> isPrimary(each.creator()))
+          .findAny()
+          .map(primary -> primary.overrideMode(JsonCreator.Mode.PROPERTIES))
+          .orElse(null);
+    }
+
+    @Override
+    public @Nullable String findImplicitPropertyName(
+        MapperConfig<?> config, AnnotatedMember member) {
+      return member instanceof AnnotatedParameter parameter && isPrimary(parameter.getOwner())
+          ? KotlinClasses.components(member.getDeclaringClass()).get(parameter.getIndex()).getName()
+          : super.findImplicitPropertyName(config, member);
+    }
+
+    /** Omits null from a data class, so that a version without the property can read the value. */
+    @Override
+    public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated member) {
+      JsonInclude.Value annotated = super.findPropertyInclusion(config, member);
+      return member.getAnnotated() instanceof Field field
+              && KotlinClasses.components(field.getDeclaringClass()).contains(field)
+          ? annotated.withValueInclusion(JsonInclude.Include.NON_ABSENT)
+          : annotated;
+    }
+
+    private static boolean isPrimary(Annotated creator) {
+      return creator.getAnnotated() instanceof Constructor<?> constructor
+          && KotlinClasses.isPrimary(constructor);
     }
 
     /** Reads a record through its accessors, which works in a package that is only exported. */

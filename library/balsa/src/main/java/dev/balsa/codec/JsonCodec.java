@@ -7,13 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.TokenStreamLocation;
-import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
@@ -29,18 +27,12 @@ final class JsonCodec<T> implements Codec<T> {
 
   private final ObjectReader reader;
   private final ObjectWriter writer;
-  private final UnaryOperator<JsonParser> parsers;
-  private final UnaryOperator<JsonGenerator> generators;
+  private final Set<Class<?>> declared;
 
-  private JsonCodec(
-      JsonMapper mapper,
-      JavaType type,
-      UnaryOperator<JsonParser> parsers,
-      UnaryOperator<JsonGenerator> generators) {
-    this.reader = mapper.readerFor(type);
-    this.writer = mapper.writerFor(type);
-    this.parsers = parsers;
-    this.generators = generators;
+  private JsonCodec(JsonMapper mapper, Type type) {
+    this.declared = DeclaredTypes.of(type, mapper.getTypeFactory());
+    this.reader = mapper.readerFor(mapper.constructType(type));
+    this.writer = mapper.writerFor(mapper.constructType(type));
   }
 
   /**
@@ -51,28 +43,14 @@ final class JsonCodec<T> implements Codec<T> {
    */
   static <T> Codec<T> of(Type type) {
     Objects.requireNonNull(type, "type");
-    JsonMapper mapper = defaultMapper();
-    Set<Class<?>> declared = DeclaredTypes.of(type, mapper.getTypeFactory());
-    return new JsonCodec<>(
-        mapper,
-        mapper.constructType(type),
-        StrictParser::new,
-        generator -> new StrictGenerator(generator, declared));
-  }
-
-  /** Returns a codec that uses the application's mapper as it is configured. */
-  static <T> Codec<T> of(JsonMapper mapper, Type type) {
-    return new JsonCodec<>(
-        mapper, mapper.constructType(type), UnaryOperator.identity(), UnaryOperator.identity());
-  }
-
-  private static JsonMapper defaultMapper() {
     try {
-      return DeterministicMapper.INSTANCE;
+      return new JsonCodec<>(DeterministicMapper.INSTANCE, type);
     } catch (LinkageError e) {
       throw new IllegalStateException(
-          "cannot initialize Jackson 3, probably because jackson-annotations is older than 2.21;"
-              + " with Spring Boot 3.5, upgrade to 3.5.13 or later",
+          "the JSON codec needs a class that is missing or incompatible ("
+              + e
+              + "). It requires com.fasterxml.jackson.core:jackson-annotations 2.21 or later, which also works"
+              + " with earlier versions of Jackson 2; with Spring Boot 3.5, use 3.5.13 or later",
           e);
     }
   }
@@ -81,7 +59,7 @@ final class JsonCodec<T> implements Codec<T> {
   public byte[] encode(T value) {
     // Jackson's UTF-8 generator escapes supplementary characters differently between versions.
     StringWriter out = new StringWriter();
-    try (JsonGenerator generator = generators.apply(writer.createGenerator(out))) {
+    try (JsonGenerator generator = new StrictGenerator(writer.createGenerator(out), declared)) {
       writer.writeValue(generator, value);
     } catch (JacksonException e) {
       throw new CodecException(
@@ -108,7 +86,7 @@ final class JsonCodec<T> implements Codec<T> {
   }
 
   private T parse(String json) {
-    try (JsonParser parser = parsers.apply(reader.createParser(unescapeSurrogates(json)))) {
+    try (JsonParser parser = new StrictParser(reader.createParser(unescapeSurrogates(json)))) {
       T value = reader.readValue(parser);
       if (value == null || json.strip().equals("null")) {
         throw new CodecException("invalid JSON: the value must not be null");

@@ -24,29 +24,29 @@ class SealedTypes extends JacksonAnnotationIntrospector {
   @Override
   public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(
       MapperConfig<?> config, Annotated annotated) {
-    return annotated instanceof AnnotatedClass && isSealedInterface(annotated.getRawType())
-        ? BY_NAME
-        : null;
+    return annotated instanceof AnnotatedClass && isUnion(annotated.getRawType()) ? BY_NAME : null;
   }
 
   @Override
   public List<NamedType> findSubtypes(MapperConfig<?> config, Annotated annotated) {
-    return annotated instanceof AnnotatedClass && isSealedInterface(annotated.getRawType())
+    return annotated instanceof AnnotatedClass && isUnion(annotated.getRawType())
         ? permitted(annotated.getRawType()).stream()
             .map(type -> new NamedType(type, type.getSimpleName()))
             .toList()
         : List.of();
   }
 
-  static boolean isSealedInterface(Class<?> type) {
-    return type.isInterface() && type.isSealed();
+  /** Returns whether a type is a sealed interface, or a sealed class of Kotlin. */
+  static boolean isUnion(Class<?> type) {
+    return type.isSealed()
+        && (type.isInterface() || (KotlinClasses.isKotlin(type) && !type.isEnum()));
   }
 
   /** Returns the classes that a sealed interface permits, directly or through sealed interfaces. */
   static List<Class<?>> permitted(Class<?> type) {
     List<Class<?>> classes = new ArrayList<>();
     for (Class<?> each : type.getPermittedSubclasses()) {
-      classes.addAll(isSealedInterface(each) ? permitted(each) : List.of(each));
+      classes.addAll(isUnion(each) ? permitted(each) : List.of(each));
     }
     return classes;
   }

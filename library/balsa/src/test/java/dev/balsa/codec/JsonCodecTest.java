@@ -378,12 +378,14 @@ class JsonCodecTest {
   void usesTheMapperOfTheApplication() {
     JsonMapper mapper =
         JsonMapper.builder().propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
-    Codec<User> codec = Codec.json(mapper, User.class);
+    Codec<User> codec =
+        Codec.of(mapper::writeValueAsBytes, bytes -> mapper.readValue(bytes, User.class));
     assertThat(codec.encode(new User("Ann"))).asString(UTF_8).isEqualTo("{\"first_name\":\"Ann\"}");
     assertThat(codec.decode("{\"first_name\":\"Ann\",\"age\":7}".getBytes(UTF_8)))
         .isEqualTo(new User("Ann"));
     assertThatThrownBy(() -> codec.decode("{".getBytes(UTF_8))).isInstanceOf(CodecException.class);
-    assertThatThrownBy(() -> codec.encode(null)).isInstanceOf(CodecException.class);
+    assertThatThrownBy(() -> codec.decode("null".getBytes(UTF_8)))
+        .isInstanceOf(CodecException.class);
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Keeps the exported API small and self-contained. */
@@ -47,6 +48,22 @@ final class ExportsTest {
     assertThat(types.stream().flatMap(type -> leaks(type).stream()))
         .allMatch(
             leak -> types.stream().anyMatch(type -> leak.endsWith(" mentions " + type.getName())));
+  }
+
+  /** The application chooses its version of Jackson, and Balsa can change its own. */
+  @Test
+  void noSignatureMentionsJackson() {
+    List<JavaClass> types = new ArrayList<>(Exports.TYPES);
+    types.addAll(Exports.of("testing/testkit"));
+    types.add(MAIN.get("dev.balsa.server.ClientPort"));
+
+    assertThat(types).noneMatch(ExportsTest::mentionsJackson);
+    assertThat(Exports.descriptor("library/balsa")).doesNotContainPattern("transitive .*jackson");
+    assertThat(mentionsJackson(MAIN.get("dev.balsa.codec.StrictParser"))).isTrue();
+  }
+
+  private static boolean mentionsJackson(JavaClass type) {
+    return mentioned(type).anyMatch(each -> each.getName().contains(".jackson."));
   }
 
   @Test
@@ -99,6 +116,15 @@ final class ExportsTest {
   }
 
   private static List<String> leaks(JavaClass type) {
+    return mentioned(type)
+        .filter(each -> each.getName().startsWith("dev.balsa.") && !Exports.TYPES.contains(each))
+        .map(each -> type.getSimpleName() + " mentions " + each.getName())
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the classes in the public and protected signatures of a type. */
+  private static Stream<JavaClass> mentioned(JavaClass type) {
     List<JavaType> mentioned = new ArrayList<>(type.getInterfaces());
     type.getSuperclass().ifPresent(mentioned::add);
     mentioned.addAll(type.getTypeParameters());
@@ -115,11 +141,6 @@ final class ExportsTest {
         mentioned.addAll(method.getTypeParameters());
       }
     }
-    return mentioned.stream()
-        .flatMap(each -> each.getAllInvolvedRawTypes().stream())
-        .filter(each -> each.getName().startsWith("dev.balsa.") && !Exports.TYPES.contains(each))
-        .map(each -> type.getSimpleName() + " mentions " + each.getName())
-        .distinct()
-        .toList();
+    return mentioned.stream().flatMap(each -> each.getAllInvolvedRawTypes().stream());
   }
 }

@@ -84,7 +84,7 @@ final class CommandSchemas {
             required.add(name);
           }
         });
-    return raw.isInterface() ? new Shape.Union(members) : new Shape.Struct(members, required);
+    return isUnion(raw) ? new Shape.Union(members) : new Shape.Struct(members, required);
   }
 
   private static Set<String> constants(Class<?> type) {
@@ -105,7 +105,7 @@ final class CommandSchemas {
   /** Returns the classes of a sealed interface or the properties of a class, ordered by name. */
   private Map<String, Property> members(JavaType type) {
     Map<String, Property> members = new TreeMap<>();
-    if (type.isInterface()) {
+    if (isUnion(type.getRawClass())) {
       permitted(type.getRawClass())
           .forEach(each ->
               members.put(
@@ -128,8 +128,12 @@ final class CommandSchemas {
     return members;
   }
 
+  private static boolean isUnion(Class<?> type) {
+    return type.isSealed() && Modifier.isAbstract(type.getModifiers()) && !type.isEnum();
+  }
+
   private static Stream<Class<?>> permitted(Class<?> type) {
-    return type.isInterface() && type.isSealed()
+    return isUnion(type)
         ? Stream.of(type.getPermittedSubclasses()).flatMap(CommandSchemas::permitted)
         : Stream.of(type);
   }
@@ -139,8 +143,13 @@ final class CommandSchemas {
     if (isPlatformClass(type) || type.isArray()) {
       return false;
     }
-    boolean isBean = !type.isRecord() && !type.isEnum() && !type.isInterface();
-    return (isBean
+    boolean isBean = !type.isRecord() && !type.isEnum() && !isUnion(type);
+    // Reflection does not reveal which properties of a Kotlin class may be missing.
+    boolean isKotlin =
+        Stream.of(type.getDeclaredAnnotations())
+            .anyMatch(each -> each.annotationType().getName().equals("kotlin.Metadata"));
+    return (isBean && isKotlin)
+        || (isBean
             && Stream.of(type.getDeclaredConstructors())
                 .noneMatch(each -> each.getParameterCount() == 0))
         || annotations(type).stream()
