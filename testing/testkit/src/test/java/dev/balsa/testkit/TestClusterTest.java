@@ -115,7 +115,7 @@ class TestClusterTest {
         .withMessageContaining("the write was not sent");
     assertThatExceptionOfType(RejectedException.class)
         .isThrownBy(value::get)
-        .withMessage("interrupted while waiting for a read");
+        .withMessageStartingWith("interrupted while waiting for a read (key ");
     assertThat(Thread.interrupted()).isTrue();
     cluster.advance(Duration.ofSeconds(10));
     assertThat(value.get()).isEqualTo(1);

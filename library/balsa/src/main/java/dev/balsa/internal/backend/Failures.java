@@ -1,5 +1,6 @@
 package dev.balsa.internal.backend;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RejectedException.Reason;
 import dev.balsa.exception.RequestFailedException;
@@ -10,6 +11,7 @@ import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.DeletedFileException;
 import dev.balsa.node.RequestException;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the engine's failures to the exceptions of the API. */
@@ -23,15 +25,20 @@ public final class Failures {
    * @throws Error if the failure is one
    */
   public static RuntimeException convert(Throwable thrown) {
+    return convert(thrown, "");
+  }
+
+  /** Like {@link #convert(Throwable)}, and appends a {@linkplain Subjects subject} to the text. */
+  public static RuntimeException convert(Throwable thrown, String subject) {
     Throwable failure =
         thrown instanceof CompletionException && thrown.getCause() != null
             ? thrown.getCause()
             : thrown;
-    String message = String.valueOf(failure.getMessage());
+    String message = failure.getMessage() + subject;
     return switch (failure) {
       case RequestException.NotDone e -> new RejectedException(reason(e.reason()), message, e);
       case RequestException.Unknown e -> new UnknownOutcomeException(message, e);
-      case KvException e -> new RejectedException(reason(e.error()), describe(e), e);
+      case KvException e -> new RejectedException(reason(e.error()), describe(e) + subject, e);
       case RejectedException e -> new RejectedException(e.reason(), message, root(e));
       case UnknownOutcomeException e -> new UnknownOutcomeException(message, root(e));
       case CorruptFileException e -> new RejectedException(Reason.UNAVAILABLE, message, e);
@@ -40,6 +47,15 @@ public final class Failures {
       case Error e -> throw e;
       default -> new IllegalStateException(failure);
     };
+  }
+
+  /** Runs a step that does not know the key that it serves, such as obtaining a lease. */
+  public static <T> T naming(Bytes key, Supplier<T> step) {
+    try {
+      return step.get();
+    } catch (RequestFailedException failure) {
+      throw convert(failure, Subjects.of(key));
+    }
   }
 
   /** The store uses etcd's messages, which do not name the limits. */

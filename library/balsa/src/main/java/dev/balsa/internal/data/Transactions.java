@@ -1,6 +1,7 @@
 package dev.balsa.internal.data;
 
 import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.backend.Subjects;
 import dev.balsa.internal.requests.ContentionBackoff;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.TransactionRequests;
@@ -38,7 +39,8 @@ public record Transactions(Requests requests) {
       if (requests.isOver(deadlineNanos)) {
         throw new RejectedException(
             RejectedException.Reason.CONFLICT,
-            "the transaction kept conflicting with concurrent writes; it is safe to retry");
+            "the transaction kept conflicting with concurrent writes; it is safe to retry"
+                + Subjects.of(buffer.readKeys()));
       }
       pause(lost);
     }

@@ -3,6 +3,7 @@ package dev.balsa.internal.locks;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
+import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.Compare;
@@ -73,7 +74,7 @@ final class KeyCreation implements AutoCloseable {
     while (true) {
       try {
         if (pending == null) {
-          pending = send();
+          pending = Failures.naming(mirror.range().key(), this::send);
         }
         return finish(pending, changed);
       } catch (RequestFailedException failure) {
@@ -100,7 +101,9 @@ final class KeyCreation implements AutoCloseable {
 
   private @Nullable LeasedKey finish(Attempt attempt, Signal changed) {
     TxnResponse response =
-        (TxnResponse) attempt.lease.use(context.requests().result(attempt::response)::await);
+        (TxnResponse)
+            attempt.lease.use(
+                context.requests().result(attempt::response).about(mirror.range())::await);
     pending = null;
     ResponseOp last = last(response);
     if (last instanceof RangeResponse read) {

@@ -4,6 +4,7 @@ import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.Signal;
@@ -68,14 +69,16 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
   }
 
   private <T> @Nullable Delivery<T> mark(Codec<T> codec) throws InterruptedException {
-    GrantedLease lease = context.lease().get();
+    GrantedLease lease = Failures.naming(prefix, context.lease()::get);
     TakeRequest take =
         new TakeRequest(prefix, takenPrefix, lease.id(), Bytes.utf8(lease.nextName()));
     CompletableFuture<Response> response = context.requests().backend().write(take);
     KeyValue element;
     try {
       element =
-          element((RangeResponse) lease.use(context.requests().result(() -> response)::await));
+          element(
+              (RangeResponse)
+                  lease.use(context.requests().result(() -> response).about(take)::await));
     } catch (UnknownOutcomeException unknown) {
       var unused =
           response.whenComplete((result, failure) ->

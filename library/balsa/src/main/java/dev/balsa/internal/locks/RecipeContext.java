@@ -107,7 +107,7 @@ public final class RecipeContext {
 
   /** Creates a write of a recipe's protocol, which is allowed even in a transaction body. */
   <R extends Response> PendingResult<?, R> write(Request request, Class<R> kind) {
-    return requests.result(() -> requests.backend().write(request)).as(kind::cast);
+    return requests.result(() -> requests.backend().write(request)).about(request).as(kind::cast);
   }
 
   RangeResponse read(ReadMode mode, RangeRequest range) {

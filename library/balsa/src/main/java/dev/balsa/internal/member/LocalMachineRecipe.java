@@ -36,6 +36,6 @@ final class LocalMachineRecipe<M extends Machine<?, ?, ?>, C, R extends @Nullabl
     Objects.requireNonNull(query, "query");
     Supplier<T> read =
         () -> NonBlocking.call("the query of a state machine", () -> query.apply(instance.get()));
-    return requests.reading(() -> backend.query(read)).await();
+    return requests.reading(() -> backend.query(read)).about(() -> " (" + this + ")").await();
   }
 }

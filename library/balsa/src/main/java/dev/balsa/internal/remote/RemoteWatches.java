@@ -2,6 +2,7 @@ package dev.balsa.internal.remote;
 
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.backend.Subjects;
 import dev.balsa.internal.backend.Watch;
 import dev.balsa.internal.backend.WatchListener;
 import dev.balsa.kv.history.Change;
@@ -352,7 +353,9 @@ final class RemoteWatches {
         if (failure instanceof KvException rejected
             && rejected.error() != KvError.INVALID_AUTH_TOKEN
             && rejected.error() != KvError.AUTH_OLD_REVISION) {
-          List.copyOf(watches).forEach(watch -> watch.fail(Failures.convert(failure)));
+          List.copyOf(watches)
+              .forEach(
+                  watch -> watch.fail(Failures.convert(failure, Subjects.of(watch.keys.from()))));
         }
       });
     }

@@ -9,13 +9,17 @@ import dev.balsa.internal.threads.Uninterruptibly;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Blocks the calling thread until a response arrives.
  *
  * @param timeoutMillis the maximum time to wait for one response
+ * @param subject returns the suffix of error messages; see {@link
+ *     dev.balsa.internal.backend.Subjects}
  */
-public record BlockingCall(ApplicationThreads threads, long timeoutMillis, Kind kind) {
+public record BlockingCall(
+    ApplicationThreads threads, long timeoutMillis, Kind kind, Supplier<String> subject) {
   /** Determines what an interrupt or a timeout means for a request. */
   enum Kind {
     /** Has no effect, so its outcome is never unknown. */
@@ -26,12 +30,16 @@ public record BlockingCall(ApplicationThreads threads, long timeoutMillis, Kind 
     PROTOCOL
   }
 
+  BlockingCall about(Supplier<String> newSubject) {
+    return new BlockingCall(threads, timeoutMillis, kind, newSubject);
+  }
+
   /** Rejects a write on an interrupted thread, which could not wait for the outcome. */
   void checkInterrupt() {
     if (kind == Kind.WRITE && Thread.currentThread().isInterrupted()) {
       throw new RejectedException(
           RejectedException.Reason.INTERRUPTED,
-          "the thread is interrupted, so the write was not sent");
+          "the thread is interrupted, so the write was not sent" + subject.get());
     }
   }
 
@@ -55,26 +63,30 @@ public record BlockingCall(ApplicationThreads threads, long timeoutMillis, Kind 
         withdraw(response);
         if (kind == Kind.READ) {
           throw new RejectedException(
-              RejectedException.Reason.UNAVAILABLE, "no response within " + timeoutMillis + " ms");
+              RejectedException.Reason.UNAVAILABLE,
+              "no response within " + timeoutMillis + " ms" + subject.get());
         }
         throw new UnknownOutcomeException(
             "no response within "
                 + timeoutMillis
-                + " ms; read the state to find out whether the request was applied");
+                + " ms; read the state to find out whether the request was applied"
+                + subject.get());
       }
       return response.join();
     } catch (CompletionException e) {
-      throw Failures.convert(e);
+      throw Failures.convert(e, subject.get());
     } catch (InterruptedException e) {
       withdraw(response);
       Thread.currentThread().interrupt();
       if (kind == Kind.READ) {
         throw new RejectedException(
-            RejectedException.Reason.INTERRUPTED, "interrupted while waiting for a read");
+            RejectedException.Reason.INTERRUPTED,
+            "interrupted while waiting for a read" + subject.get());
       }
       throw new UnknownOutcomeException(
           "interrupted while waiting for the response; read the state to find out "
-              + "whether the request was applied");
+              + "whether the request was applied"
+              + subject.get());
     }
   }
 

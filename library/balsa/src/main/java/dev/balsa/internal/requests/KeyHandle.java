@@ -79,7 +79,8 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
       T value, Duration timeToLive, Function<PutRequest, R> write) {
     PutRequest put = putting(value);
     try {
-      return write.apply(put.withLease(requests.cluster().expiryLease(timeToLive)));
+      return write.apply(
+          put.withLease(Failures.naming(key, () -> requests.cluster().expiryLease(timeToLive))));
     } catch (RejectedException rejected) {
       Failures.throwUnless(rejected, KvError.LEASE_NOT_FOUND);
       throw new RejectedException(

@@ -1,8 +1,10 @@
 package dev.balsa.internal.requests;
 
 import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.backend.Subjects;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.NonBlocking;
+import dev.balsa.kv.requests.Request;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -57,6 +59,16 @@ public final class PendingResult<A, T extends @Nullable Object> {
         onAsync);
   }
 
+  /** Returns the same request, whose errors name the keys of the given one. */
+  public PendingResult<A, T> about(Request keys) {
+    return about(() -> Subjects.of(keys));
+  }
+
+  /** Returns the same request, whose error messages end with the given text. */
+  public PendingResult<A, T> about(Supplier<String> subject) {
+    return new PendingResult<>(request, mapper, blockingCall.about(subject), precondition, onAsync);
+  }
+
   /** Sends the request and waits. The mapping runs on the calling thread. */
   public T await() {
     NonBlocking.check();
@@ -96,7 +108,7 @@ public final class PendingResult<A, T extends @Nullable Object> {
   }
 
   private CompletableFuture<A> converted(CompletableFuture<A> response) {
-    return response.exceptionallyCompose(
-        failure -> CompletableFuture.failedFuture(Failures.convert(failure)));
+    return response.exceptionallyCompose(failure ->
+        CompletableFuture.failedFuture(Failures.convert(failure, blockingCall.subject().get())));
   }
 }

@@ -6,6 +6,7 @@ import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.backend.Replica;
+import dev.balsa.internal.backend.Subjects;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
@@ -50,7 +51,7 @@ public final class Requests implements StoreRequests {
 
   @Override
   public <R extends Response> PendingResult<Response, R> write(Request request, Class<R> kind) {
-    return writing(() -> send(request), kind::cast);
+    return writing(() -> send(request), kind::cast).about(request);
   }
 
   private CompletableFuture<Response> send(Request request) {
@@ -71,7 +72,7 @@ public final class Requests implements StoreRequests {
   }
 
   private BlockingCall call(BlockingCall.Kind kind) {
-    return new BlockingCall(threads, 2L * backend.requestTimeoutMillis() + 1000, kind);
+    return new BlockingCall(threads, 2L * backend.requestTimeoutMillis() + 1000, kind, () -> "");
   }
 
   @SuppressWarnings("CollectionUndefinedEquality") // The set compares futures by identity.
@@ -121,18 +122,20 @@ public final class Requests implements StoreRequests {
   /** Creates a write that may be applied twice; see {@link Backend#writeIdempotent}. */
   public <R extends Response> PendingResult<Response, R> writeIdempotent(
       Request request, Class<R> kind) {
-    return writing(() -> backend.writeIdempotent(request), kind::cast);
+    return writing(() -> backend.writeIdempotent(request), kind::cast).about(request);
   }
 
   /** Creates a read of several ranges from one state. The response has one element per range. */
   public PendingResult<TxnResponse, TxnResponse> read(ReadMode mode, RangeRequest... ranges) {
-    return reading(() -> backend.read(new TxnRequest(List.of(), List.of(ranges), List.of()), mode));
+    var request = new TxnRequest(List.of(), List.of(ranges), List.of());
+    return reading(() -> backend.read(request, mode)).about(request);
   }
 
   /** Creates a command for an application state machine. */
   public <R> PendingResult<Bytes, R> command(String machine, Bytes command, Codec<R> responses) {
     return writing(
-        () -> backend.apply(machine, command), result -> responses.decode(result.toArray()));
+            () -> backend.apply(machine, command), result -> responses.decode(result.toArray()))
+        .about(() -> " (state machine " + machine + ")");
   }
 
   /** Creates a read of a range, which is linearizable unless it names a revision. */
@@ -151,7 +154,8 @@ public final class Requests implements StoreRequests {
   public PendingResult<?, RangeResponse> cached(
       RangeRequest structure, RangeRequest range, long staleMillisMax) {
     Replica own = backend.replica();
-    return reading(() -> (own == null ? copies.of(structure) : own).read(range, staleMillisMax));
+    return reading(() -> (own == null ? copies.of(structure) : own).read(range, staleMillisMax))
+        .about(range);
   }
 
   /** Releases a client's copy of a structure. The next cached read loads it again. */
@@ -204,7 +208,7 @@ public final class Requests implements StoreRequests {
     if (isOver(deadlineNanos)) {
       throw new RejectedException(
           RejectedException.Reason.CONFLICT,
-          "too many concurrent writes to " + key + "; it is safe to retry");
+          "too many concurrent writes; it is safe to retry" + Subjects.of(key));
     }
   }
 

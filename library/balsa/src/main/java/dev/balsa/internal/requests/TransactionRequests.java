@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Records the reads and buffers the writes of one attempt of a transaction. Not thread-safe. */
@@ -79,7 +80,7 @@ public final class TransactionRequests implements StoreRequests {
 
   @Override
   public <R extends Response> PendingResult<?, R> write(Request request, Class<R> kind) {
-    return result(() -> run(request).as(kind));
+    return result(() -> run(request).as(kind)).about(request);
   }
 
   @Override
@@ -280,6 +281,11 @@ public final class TransactionRequests implements StoreRequests {
   /** Returns whether a read has failed because the revision of this attempt was compacted. */
   public boolean isCompacted() {
     return isCompacted;
+  }
+
+  /** Returns the keys and prefixes on which the commit depends. */
+  public Stream<Bytes> readKeys() {
+    return conditions.stream().map(Compare::key);
   }
 
   public boolean hasWrites() {
