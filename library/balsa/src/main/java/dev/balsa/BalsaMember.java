@@ -3,6 +3,8 @@ package dev.balsa;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.telemetry.Metric;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -128,6 +130,22 @@ public interface BalsaMember extends Balsa {
    *     is interrupted; it is safe to call this method again
    */
   int upgrade();
+
+  /**
+   * Writes a backup of the store and all state machines while this member keeps running. It
+   * contains every write that completed before this call, on any member or client. The command
+   * {@code balsa restore} creates a new cluster from it.
+   *
+   * <p>On the volume of the data directory, large files are hard-linked instead of copied. Copy the
+   * backup to another machine afterward.
+   *
+   * @param destination a directory that is empty or does not exist
+   * @throws IllegalArgumentException if the directory is not empty
+   * @throws RejectedException if this member is closed or cannot reach a quorum
+   * @throws IOException if a disk fails or the member's data is corrupt; no partial backup remains
+   * @throws UnsupportedOperationException if this is a simulated member of the test kit
+   */
+  void backUp(Path destination) throws IOException;
 
   /**
    * {@return whether this member is the leader and has applied all entries of earlier terms} It may

@@ -72,6 +72,7 @@ public interface MemberBuilder {
    *
    * @param directory the directory, which is created if it does not exist
    * @return this builder
+   * @throws IllegalArgumentException if the path is empty
    */
   MemberBuilder directory(Path directory);
 

@@ -46,8 +46,8 @@ public final class BalsaStartException extends BalsaException {
     INVALID_CERTIFICATES,
     /** The starting thread was interrupted. Its interrupt status remains set. */
     INTERRUPTED,
-    /** Netty is missing from the class path, or its version is not supported. */
-    NETTY_INCOMPATIBLE,
+    /** A library such as Netty or grpc-java is missing, or its version is not supported. */
+    INCOMPATIBLE_DEPENDENCY,
     /** A client reached no member that can serve it within the request timeout. */
     UNREACHABLE,
     /** The cluster rejected a client's password, or requires a login. */

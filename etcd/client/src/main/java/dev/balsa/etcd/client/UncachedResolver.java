@@ -84,8 +84,16 @@ final class UncachedResolver extends NameResolver {
       resolving = true;
       Objects.requireNonNull(args.getOffloadExecutor())
           .execute(() -> {
-            StatusOr<List<EquivalentAddressGroup>> addresses = resolve();
-            args.getSynchronizationContext().execute(() -> resolved(addresses));
+            try {
+              StatusOr<List<EquivalentAddressGroup>> addresses = resolve();
+              args.getSynchronizationContext().execute(() -> resolved(addresses));
+            } catch (LinkageError oldGrpc) {
+              // Fails the channel's calls, which would otherwise wait for an address and time out.
+              args.getSynchronizationContext()
+                  .execute(() -> {
+                    throw oldGrpc;
+                  });
+            }
           });
     }
   }

@@ -18,6 +18,7 @@ import dev.balsa.internal.threads.LeaderCallbacks;
 import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.kv.Store;
 import dev.balsa.log.UnsupportedFormatException;
+import dev.balsa.log.backup.LogBackup;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.tcp.TcpTransport;
@@ -28,14 +29,20 @@ import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.sessions.Sessions;
 import dev.balsa.telemetry.Metric;
 import dev.balsa.telemetry.RequestObserver;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +51,7 @@ import org.jspecify.annotations.Nullable;
 public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   private static final long CALLBACKS_CLOSE_MILLIS = 1000;
   private static final long READY_POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long DURABLE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private final MemberConfig cluster;
   private final RunningMember member;
@@ -92,7 +100,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
       throw unusable;
     }
     return new BalsaStartException(
-        BalsaStartException.Kind.NETTY_INCOMPATIBLE,
+        BalsaStartException.Kind.INCOMPATIBLE_DEPENDENCY,
         "Member "
             + member
             + " cannot start: Netty is missing or incompatible ("
@@ -331,6 +339,34 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   @Override
   public int upgrade() {
     return changes.upgrade();
+  }
+
+  @Override
+  public void backUp(Path destination) throws IOException {
+    Objects.requireNonNull(destination, "destination");
+    Path directory = cluster.directory();
+    if (directory == null || !(member instanceof MemberAssembly)) {
+      throw new UnsupportedOperationException("a simulated member has no files to back up");
+    }
+    // After a linearizable read, this member's log contains every write that has completed.
+    requests.reading(() -> backend.query(Object::new)).about(() -> " (backup)").await();
+    awaitDurable();
+    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    LogBackup.create(directory, destination, now, cluster.part().build().highestLevel());
+  }
+
+  /** A leader can commit an entry that only its followers have written to disk. */
+  private void awaitDurable() throws IOException {
+    long deadlineNanos = requests.deadlineNanos();
+    NodeStatus now = member.node().status();
+    long index = now.lastIndex();
+    while (now.durableIndex() < Math.min(index, now.lastIndex())) {
+      if (requests.isOver(deadlineNanos) || Thread.currentThread().isInterrupted()) {
+        throw new IOException("stopped waiting for the disk of member " + self().id());
+      }
+      LockSupport.parkNanos(DURABLE_POLL_NANOS);
+      now = member.node().status();
+    }
   }
 
   @Override

@@ -94,7 +94,11 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
 
   @Override
   public MemberBuilder directory(Path directory) {
-    return set(config.directory(requireNonNull(directory, "directory")));
+    // An unset variable would otherwise put the data into the working directory.
+    if (requireNonNull(directory, "directory").toString().isBlank()) {
+      throw new IllegalArgumentException("the path of the data directory is empty");
+    }
+    return set(config.directory(directory));
   }
 
   @Override
@@ -218,6 +222,12 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
     if (directory == null) {
       throw new IllegalStateException("no data directory is set; call directory(path)");
     }
+    EmbeddedMember member = start(directory);
+    MemberLog.logLifetime(member, directory);
+    return member;
+  }
+
+  private EmbeddedMember start(Path directory) {
     if (statefulSet != null) {
       if (hasMembers || id != 0) {
         throw new IllegalStateException(

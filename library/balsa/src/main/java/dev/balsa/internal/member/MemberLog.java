@@ -8,12 +8,15 @@ import dev.balsa.core.RoleName;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.node.Build;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.NodeStatus;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,34 @@ final class MemberLog implements NodeObserver {
   MemberLog(long self, BiConsumer<Level, String> lines) {
     this.self = self;
     this.lines = lines;
+  }
+
+  /** Logs that an embedded member has started, and later that it has stopped and why. */
+  static void logLifetime(EmbeddedMember member, Path directory) {
+    String name = "member " + member.self().id() + " of cluster " + member.clusterName();
+    LOG.log(
+        Level.INFO,
+        "%s has started at %s with Balsa %s and the data directory %s%s"
+            .formatted(
+                name,
+                member.self().address(),
+                Build.current().version(),
+                directory.toAbsolutePath(),
+                member.startedBlank() ? ", which is empty" : ""));
+    // The node terminates before close returns, but only the member knows every cause of a failure.
+    var unused =
+        CompletableFuture.allOf(
+            member
+                .raftNode()
+                .terminated()
+                .thenRun(() -> LOG.log(Level.INFO, name + " has stopped")),
+            member
+                .terminated()
+                .whenComplete((nothing, failure) -> {
+                  if (failure != null) {
+                    LOG.log(Level.ERROR, name + " cannot continue: " + failure.getCause());
+                  }
+                }));
   }
 
   /** Sets the source of the followers' progress, once the node exists. */

@@ -18,6 +18,8 @@ final class CallFailures {
       case CompletionException e when e.getCause() != null -> convert(e.getCause());
       case TransportException e -> e;
       case ClientException e -> convertCall(e);
+      case LinkageError e ->
+          new TransportException(Kind.UNKNOWN, "a library is missing or incompatible: " + e, e);
       default -> new TransportException(Kind.UNKNOWN, "malformed response: " + thrown, thrown);
     };
   }

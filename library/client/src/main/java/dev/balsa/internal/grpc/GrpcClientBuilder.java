@@ -138,6 +138,30 @@ public final class GrpcClientBuilder implements ClientBuilder {
 
   @Override
   public Balsa connect() {
+    try {
+      return open();
+    } catch (RuntimeException | LinkageError failure) {
+      rejectIfUnlinked(failure);
+      throw failure;
+    }
+  }
+
+  /** Throws if a missing class or method caused a failure, which gRPC reports as a failed call. */
+  private static void rejectIfUnlinked(Throwable failure) {
+    for (Throwable each = failure; each != null; each = each.getCause()) {
+      if (each instanceof LinkageError) {
+        throw new BalsaStartException(
+            Kind.INCOMPATIBLE_DEPENDENCY,
+            "Cannot connect: a library is missing or incompatible ("
+                + (each.getMessage() == null ? each.getCause() : each)
+                + "). The client requires grpc-java 1.69 or later, protobuf 3.25 or later, and"
+                + " Netty 4.1 or 4.2, with one version for all jars of each.",
+            each);
+      }
+    }
+  }
+
+  private Balsa open() {
     var settings =
         new dev.balsa.internal.remote.ClientSettings(
             processName(),
@@ -243,6 +267,7 @@ public final class GrpcClientBuilder implements ClientBuilder {
         return client.call(
             Rpc.MEMBER_LIST, MemberListRequest.getDefaultInstance(), until(deadline));
       } catch (ClientException e) {
+        rejectIfUnlinked(e);
         if (e instanceof ClientException.Rejected && e.code() != Status.Code.UNIMPLEMENTED) {
           throw new BalsaStartException(
               Kind.LOGIN_FAILED,
