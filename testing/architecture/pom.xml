@@ -50,6 +50,13 @@
       <version>${version.spring-integration-6}</version>
       <scope>test</scope>
     </dependency>
+    <!-- It also compiles the examples of the guide. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${version.jackson-2}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The tests read the output directories of all modules. These dependencies make Maven build them first. -->
     <dependency>
       <groupId>dev.balsa</groupId>

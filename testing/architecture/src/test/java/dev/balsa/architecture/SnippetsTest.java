@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
@@ -25,12 +26,58 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles the snippets in the Javadoc of the exported types. */
+/** Compiles the snippets in the Javadoc of the exported types and in the library's guide. */
 final class SnippetsTest {
   private static final Pattern SNIPPET = Pattern.compile("\\{@snippet\\s*:");
   private static final List<String> JDK_PACKAGES =
       List.of(
           "java.nio.file", "java.time", "java.util", "java.util.concurrent", "java.util.function");
+
+  /** Blocks with a title are files of a project, which {@code .ci/acceptance spring} builds. */
+  private static final Pattern JAVA_BLOCK = Pattern.compile("(?ms)^ *```java *\n(.*?)^ *```");
+
+  private static final List<String> GUIDE_PACKAGES =
+      List.of(
+          "dev.balsa.core",
+          "dev.balsa.log.segments",
+          "dev.balsa.node",
+          "dev.balsa.node.driver",
+          "dev.balsa.node.sessions",
+          "dev.balsa.server",
+          "dev.balsa.testkit",
+          "java.net",
+          "org.junit.jupiter.api",
+          "org.springframework.context.annotation",
+          "static org.junit.jupiter.api.Assertions");
+
+  /** What the guide's fragments take from the text around them. */
+  private static final String GUIDE_CONTEXT =
+      """
+      class GuideContext {
+        record Order(String item, int count) {}
+        record State(Map<String, Long> accounts) {}
+        Balsa balsa;
+        BalsaMember member;
+        MemberBuilder builder;
+        DistributedMap<String, Order> orders;
+        DistributedDeque<String> jobs;
+        Map<String, Long> index;
+        InetSocketAddress clients;
+        Path certificate, key, trustedCa;
+        RaftNode node;
+        NodeSettings settings;
+        SegmentedLog log;
+        Transport transport;
+        StateMachine myMachine;
+        NodeObserver observer;
+        Supplier<Long> query;
+        Bytes command;
+        void export(long token) {}
+        void migrate(long token) {}
+        void startScheduler(long token) {}
+        void stopScheduler() {}
+      }
+      """;
 
   @TempDir Path directory;
 
@@ -66,6 +113,58 @@ final class SnippetsTest {
     assertThat(errors(Map.of("Wrong", wrong))).contains("balsa.fly()");
   }
 
+  @Test
+  void everyJavaBlockOfTheGuideCompiles() throws IOException {
+    Map<String, String> pages = new TreeMap<>();
+    Path guide = Sources.root().resolve("docs/library");
+    try (Stream<Path> files = Files.walk(guide)) {
+      for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
+        pages.put(guide.relativize(page).toString(), Files.readString(page));
+      }
+    }
+
+    assertThat(JAVA_BLOCK.matcher(String.join("\n", pages.values())).results())
+        .hasSizeGreaterThan(30);
+    assertThat(guideErrors(pages)).isEmpty();
+  }
+
+  @Test
+  void aWrongBlockOfTheGuideIsReported() throws IOException {
+    assertThat(guideErrors(Map.of("wrong.md", "```java\nbalsa.fly();\n```\n")))
+        .contains("wrong_md_1.java", "balsa.fly()");
+  }
+
+  /** Compiles each block as a file, as classes, as methods or as statements. */
+  private String guideErrors(Map<String, String> pages) throws IOException {
+    String imports = imports(GUIDE_PACKAGES);
+    List<Path> files = new ArrayList<>();
+    files.add(Files.writeString(directory.resolve("GuideContext.java"), imports + GUIDE_CONTEXT));
+    for (var page : pages.entrySet()) {
+      Matcher block = JAVA_BLOCK.matcher(page.getValue());
+      for (int number = 1; block.find(); number++) {
+        String name = page.getKey().replaceAll("\\W", "_") + "_" + number;
+        String code = block.group(1).replace("…", "");
+        String members =
+            code.matches("(?s)(@|class |public ).*")
+                ? code
+                : "void run() throws Exception {\n" + code + "}";
+        String source =
+            code.startsWith("import ")
+                ? code
+                : imports + "class " + name + " extends GuideContext {\n" + members + "}";
+        files.add(Files.writeString(directory.resolve(name + ".java"), source));
+      }
+    }
+    return compile(files);
+  }
+
+  private static String imports(List<String> additional) {
+    Set<String> packages = new TreeSet<>(JDK_PACKAGES);
+    packages.addAll(additional);
+    Exports.TYPES.forEach(type -> packages.add(type.getPackageName()));
+    return packages.stream().map(each -> "import " + each + ".*;\n").collect(Collectors.joining());
+  }
+
   /** Returns the snippets of each exported top-level type that has any. */
   private static Map<String, List<String>> snippets() {
     Map<String, List<String>> all = new TreeMap<>();
@@ -95,13 +194,10 @@ final class SnippetsTest {
 
   /** Compiles each snippet as the body of a method, and returns the compiler's errors. */
   private String errors(Map<String, List<String>> snippets) throws IOException {
-    Set<String> packages = new TreeSet<>(JDK_PACKAGES);
-    Exports.TYPES.forEach(type -> packages.add(type.getPackageName()));
     List<Path> files = new ArrayList<>();
     for (var type : snippets.entrySet()) {
       String name = type.getKey().replace('.', '_');
-      StringBuilder source = new StringBuilder();
-      packages.forEach(each -> source.append("import ").append(each).append(".*;\n"));
+      StringBuilder source = new StringBuilder(imports(List.of()));
       source.append("class ").append(name).append(" {\n");
       for (int i = 0; i < type.getValue().size(); i++) {
         source.append(
@@ -110,6 +206,10 @@ final class SnippetsTest {
       }
       files.add(Files.writeString(directory.resolve(name + ".java"), source.append('}')));
     }
+    return compile(files);
+  }
+
+  private String compile(List<Path> files) throws IOException {
     List<String> options =
         List.of("--release", "21", "-proc:none", "-d", directory.toString(), "-cp", classPath());
     StringWriter output = new StringWriter();
@@ -123,7 +223,7 @@ final class SnippetsTest {
 
   private static String classPath() {
     List<String> entries = new ArrayList<>();
-    for (String module : Exports.MODULES) {
+    for (String module : Modules.ALL) {
       entries.add(Sources.root().resolve(module).resolve("target/classes").toString());
     }
     entries.add(
