@@ -2,7 +2,6 @@ package dev.balsa.server.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.core.Bytes;
@@ -215,15 +214,17 @@ class SessionServiceTest {
   }
 
   @Test
-  void requestAboveClusterLevelDoesNotReachLog() {
-    assumeFalse(TestConfiguration.CURRENT.upgraded(), "no level is above the test level");
+  void onlyRequestsUpToTheClusterLevelReachTheLog() {
     Client root = open("root");
     long lastIndex = served.local.node().status().appliedIndex();
+    if (TestConfiguration.CURRENT.upgraded()) {
+      // No level is above this one.
+      root.send(putAtLevel(ClusterLevel.TEST));
+      assertThat(served.member().store().view().get(Z)).isNotNull();
+      return;
+    }
     for (int level : new int[] {ClusterLevel.LATEST + 1, ClusterLevel.TEST}) {
-      byte[] request = Commands.encodeRequest(PutRequest.of(Z, Z)).toArray();
-      request[0] = (byte) level;
-      assertThatThrownBy(
-              () -> root.send(ExecuteRequest.newBuilder().setStore(ByteString.copyFrom(request))))
+      assertThatThrownBy(() -> root.send(putAtLevel(level)))
           .isInstanceOfSatisfying(
               ClientException.class,
               e -> assertThat(e.code()).isEqualTo(Status.Code.FAILED_PRECONDITION))
@@ -264,5 +265,11 @@ class SessionServiceTest {
           .containsPattern("\nbalsa_limit_usage\\{limit=\"session_bytes\"\\} [1-9]")
           .containsPattern("\nbalsa_client_session_bytes [1-9]");
     }
+  }
+
+  private static ExecuteRequest.Builder putAtLevel(int level) {
+    byte[] request = Commands.encodeRequest(PutRequest.of(Z, Z)).toArray();
+    request[0] = (byte) level;
+    return ExecuteRequest.newBuilder().setStore(ByteString.copyFrom(request));
   }
 }
