@@ -218,13 +218,24 @@ public interface Balsa extends AutoCloseable {
   <K, V> DistributedMultimap<K, V> multimap(String name, Codec<K> keys, Codec<V> values);
 
   /**
-   * Returns the lock with the given name. {@code etcdctl lock /lock/NAME} acquires the same lock.
+   * Returns the lock with the given name. Locks with different names are independent.
    *
-   * @param name the name. One that starts with {@code /} is used unchanged as etcd's name of the
-   *     lock. Such names must not be nested: {@code /a} would also wait for {@code /a/b}
+   * @param name the name
    * @return the lock
    */
   DistributedLock lock(String name);
+
+  /**
+   * Returns the lock that {@code etcdctl lock} and other clients of etcd know by the given name.
+   * Because other applications share it, it is outside this instance's {@linkplain
+   * ClientBuilder#namespace namespace}.
+   *
+   * @param name etcd's name of the lock. The lock treats every key that starts with the name and a
+   *     slash as a waiter, so {@code /a} also waits for {@code /a/b}, and {@code a} for the entries
+   *     of the map {@code a}
+   * @return the lock
+   */
+  DistributedLock etcdLock(String name);
 
   /**
    * Returns the read-write lock with the given name.
@@ -239,9 +250,9 @@ public interface Balsa extends AutoCloseable {
    * factory methods, this one contacts the cluster.
    *
    * @param name the name
-   * @param permits the total number of permits, at least 0
+   * @param permits the initial number of permits, at least 0; ignored if the semaphore exists. To
+   *     change the number, call {@link DistributedSemaphore#resize}
    * @return the semaphore
-   * @throws IllegalArgumentException if the semaphore exists with another number of permits
    * @throws RequestFailedException if the cluster does not respond
    */
   DistributedSemaphore semaphore(String name, int permits);
@@ -250,10 +261,19 @@ public interface Balsa extends AutoCloseable {
    * Returns a new participant in the election with the given name. It is not a candidate until
    * {@link LeaderElection#campaign()} is called.
    *
-   * @param name the name, with the same rules as for {@link #lock}
+   * @param name the name
    * @return the participant
    */
   LeaderElection election(String name);
+
+  /**
+   * Like {@link #election}, for the election that {@code etcdctl elect} and other clients of etcd
+   * know by the given name.
+   *
+   * @param name etcd's name of the election, with the same rules as for {@link #etcdLock}
+   * @return the participant
+   */
+  LeaderElection etcdElection(String name);
 
   /**
    * Returns the latch with the given name.
@@ -350,9 +370,11 @@ public interface Balsa extends AutoCloseable {
    * hold.cancel(true); // stops waiting for the lock
    * }
    *
-   * <p>Calling {@code cancel(true)} on the returned future interrupts the code. If the code returns
-   * a {@link dev.balsa.recipes.Hold}, or an {@code Optional} of one, after the future was canceled
-   * or has timed out, the hold is released.
+   * <p>The code is interrupted if the returned future is canceled with {@code cancel(true)}, or is
+   * completed from outside, as by {@code orTimeout}. If it still returns a {@link
+   * dev.balsa.recipes.Hold}, a {@link dev.balsa.recipes.Subscription} or a {@link LeaderElection},
+   * alone or in an {@code Optional} or {@code List}, that object is closed. Canceling a dependent
+   * stage has no effect on the code.
    *
    * @param <R> the type of the result
    * @param call the code to run

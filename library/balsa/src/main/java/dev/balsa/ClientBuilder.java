@@ -3,6 +3,7 @@ package dev.balsa;
 import dev.balsa.exception.BalsaStartException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -74,6 +75,29 @@ public interface ClientBuilder {
    * @return this builder
    */
   ClientBuilder credentials(String user, String password);
+
+  /**
+   * Like {@link #credentials(String, String)}, but asks a supplier before each login. Changing a
+   * password invalidates its tokens; the client keeps its locks if the supplier returns the new
+   * password within two thirds of the {@linkplain #leaseTtl lease TTL}. Until then, requests fail.
+   *
+   * @param supplier returns the current credentials. It may block and must be thread-safe. {@link
+   *     #connect} calls it first and propagates its exception; a later failure is retried
+   * @return this builder
+   */
+  ClientBuilder credentials(Supplier<Credentials> supplier);
+
+  /**
+   * Keeps all keys of the client under the prefix {@code /namespace/NAME/}, so that one permission
+   * covers them. Structures and recipes in different namespaces are independent, even if they have
+   * the same name. Only {@link Balsa#etcdLock} and {@link Balsa#etcdElection} ignore the namespace.
+   * By default, there is none.
+   *
+   * @param name 1 to 1,000 characters of well-formed Unicode text; otherwise, {@link #connect}
+   *     throws {@link IllegalArgumentException}
+   * @return this builder
+   */
+  ClientBuilder namespace(String name);
 
   /**
    * Sets how long a request, including its retries, waits for a response. {@link #connect} waits

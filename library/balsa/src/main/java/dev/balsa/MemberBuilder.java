@@ -152,6 +152,18 @@ public interface MemberBuilder {
   MemberBuilder leaseTtl(Duration ttl);
 
   /**
+   * Keeps the structures and recipes of this member in a {@linkplain ClientBuilder#namespace
+   * namespace}. The permission that a client needs for one of its state machines is in that
+   * namespace too, so members with state machines should all use the same one. By default, there is
+   * none.
+   *
+   * @param name 1 to 1,000 characters of well-formed Unicode text
+   * @return this builder
+   * @throws IllegalArgumentException if the name is invalid
+   */
+  MemberBuilder namespace(String name);
+
+  /**
    * Sets the maximum size of the stored data. The cluster uses the smallest quota of any member.
    * The volume of the data directory must hold 1.75 times the quota, and 512 MiB. If it is too
    * small, {@link #start} rejects the quota of a new member, and lowers that of an existing one.

@@ -70,7 +70,7 @@ class ServerFlagsTest {
     assertThat(config.cluster().part())
         .isEqualTo(
             new MemberConfig.Part(
-                false, true, List.of(), Build.current(), List.of(0x8e9e05c52164694dL)));
+                false, true, List.of(), Build.current(), List.of(0x8e9e05c52164694dL), null));
     assertThat(member.consensus().electionTimeoutMillis()).isEqualTo(900);
     assertThat(member.scrub()).isEqualTo(new ScrubLimits(8 << 20, 90_500));
     assertThat(member.store().storeBytesMax()).isEqualTo(16 << 20);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.net.Security;
@@ -344,7 +345,8 @@ class HttpTest {
               handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
               Optional::empty,
               Optional::empty,
-              new EtcdIds(1, List.of()));
+              new EtcdIds(1, List.of()),
+              Bytes.utf8("/machine/"));
       assertThatThrownBy(() -> ApiServers.start(served.address(), member, TestSettings.SERVER))
           .isInstanceOf(UncheckedIOException.class)
           .hasMessageContaining("cannot listen for clients on")

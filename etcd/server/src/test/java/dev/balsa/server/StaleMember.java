@@ -99,7 +99,8 @@ final class StaleMember implements AutoCloseable {
             handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
             Optional::empty,
             Optional::empty,
-            new EtcdIds(1, List.of()));
+            new EtcdIds(1, List.of()),
+            Bytes.utf8("/machine/"));
     WorkerPool encoders = new WorkerPool("stale-encoder", 3, limits.tracker(), () -> 0);
     services =
         new EtcdServices(served, SETTINGS, workers, encoders, workers, limits, memory, List.of());

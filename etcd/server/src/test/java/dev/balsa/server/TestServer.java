@@ -140,7 +140,8 @@ public final class TestServer implements AutoCloseable {
             handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
             Optional::empty,
             () -> snapshotProblem,
-            new EtcdIds(1, List.of()));
+            new EtcdIds(1, List.of()),
+            Bytes.utf8("/machine/"));
     this.server =
         ApiServers.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

@@ -58,19 +58,31 @@ public abstract class BalsaInstance implements Balsa {
 
   protected final Requests requests;
   protected final RecipeContext recipes;
+  private final @Nullable String namespace;
 
   /**
    * Creates an instance without sending a request.
    *
+   * @param namespace the namespace of all structures, or null for none
    * @param leasePrefix the prefix of the keys that record the leases of a member, or null for a
    *     client
    * @param address identifies this instance in the keys of its locks
    */
   protected BalsaInstance(
-      Backend backend, @Nullable Bytes leasePrefix, int leaseSeconds, String address) {
+      Backend backend,
+      @Nullable String namespace,
+      @Nullable Bytes leasePrefix,
+      int leaseSeconds,
+      String address) {
+    this.namespace = namespace;
     this.requests = new Requests(backend);
     this.recipes =
         new RecipeContext(requests, new SharedLease(requests, leasePrefix, leaseSeconds), address);
+  }
+
+  /** Returns the place of a key in the namespace of this instance. */
+  public final Bytes key(Bytes relative) {
+    return KeyLayout.inNamespace(namespace, relative);
   }
 
   @Override
@@ -80,7 +92,7 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public <T> DistributedValue<T> value(String name, Codec<T> codec) {
-    return new ValueRecipe<>(new KeyHandle<>(requests, KeyLayout.value(name), codec));
+    return new ValueRecipe<>(new KeyHandle<>(requests, key(KeyLayout.value(name)), codec));
   }
 
   @Override
@@ -90,7 +102,7 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public <K, V> DistributedMap<K, V> map(String name, Codec<K> keys, Codec<V> values) {
-    return new MapRecipe<>(requests, KeyLayout.map(name), keys, values);
+    return new MapRecipe<>(requests, key(KeyLayout.map(name)), keys, values);
   }
 
   @Override
@@ -100,17 +112,17 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public <T> DistributedDeque<T> deque(String name, Codec<T> codec) {
-    return new DequeRecipe<>(requests, KeyLayout.deque(name), codec);
+    return new DequeRecipe<>(requests, key(KeyLayout.deque(name)), codec);
   }
 
   @Override
   public DistributedCounter counter(String name) {
-    return new CounterRecipe(requests, KeyLayout.counter(name));
+    return new CounterRecipe(requests, key(KeyLayout.counter(name)));
   }
 
   @Override
   public IdGenerator ids(String name) {
-    return new IdBlocks(requests, KeyLayout.ids(name));
+    return new IdBlocks(requests, key(KeyLayout.ids(name)));
   }
 
   @Override
@@ -120,7 +132,8 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public <T> DistributedSet<T> set(String name, Codec<T> codec) {
-    return new SetRecipe<>(new MapRecipe<>(requests, KeyLayout.set(name), codec, Codec.bytes()));
+    return new SetRecipe<>(
+        new MapRecipe<>(requests, key(KeyLayout.set(name)), codec, Codec.bytes()));
   }
 
   @Override
@@ -135,32 +148,42 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public DistributedLock lock(String name) {
-    return new LockRecipe(recipes, KeyLayout.lock(name), LockRecipe.Mode.EXCLUSIVE);
+    return new LockRecipe(recipes, key(KeyLayout.lock(name)), LockRecipe.Mode.EXCLUSIVE);
+  }
+
+  @Override
+  public DistributedLock etcdLock(String name) {
+    return new LockRecipe(recipes, KeyLayout.etcdRecipe(name), LockRecipe.Mode.EXCLUSIVE);
   }
 
   @Override
   public DistributedReadWriteLock readWriteLock(String name) {
-    return new ReadWriteLockRecipe(recipes, KeyLayout.readWriteLock(name));
+    return new ReadWriteLockRecipe(recipes, key(KeyLayout.readWriteLock(name)));
   }
 
   @Override
   public DistributedSemaphore semaphore(String name, int permits) {
-    return SemaphoreRecipe.open(recipes, KeyLayout.semaphore(name), permits);
+    return SemaphoreRecipe.open(recipes, key(KeyLayout.semaphore(name)), permits);
   }
 
   @Override
   public LeaderElection election(String name) {
-    return new ElectionRecipe(recipes, KeyLayout.election(name));
+    return new ElectionRecipe(recipes, key(KeyLayout.election(name)));
+  }
+
+  @Override
+  public LeaderElection etcdElection(String name) {
+    return new ElectionRecipe(recipes, KeyLayout.etcdRecipe(name));
   }
 
   @Override
   public DistributedLatch latch(String name, long count) {
-    return new LatchRecipe(recipes, KeyLayout.latch(name), count);
+    return new LatchRecipe(recipes, key(KeyLayout.latch(name)), count);
   }
 
   @Override
   public DistributedBarrier barrier(String name, int parties) {
-    return new BarrierRecipe(recipes, KeyLayout.barrier(name), parties);
+    return new BarrierRecipe(recipes, key(KeyLayout.barrier(name)), parties);
   }
 
   @Override
@@ -170,9 +193,10 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public <T> DistributedQueue<T> queue(String name, Codec<T> codec) {
-    var consumer = new QueueConsumer(recipes, KeyLayout.queue(name), KeyLayout.taken(name));
+    var consumer =
+        new QueueConsumer(recipes, key(KeyLayout.queue(name)), key(KeyLayout.taken(name)));
     return new QueueRecipe<>(
-        new DequeRecipe<>(requests, KeyLayout.queue(name), codec), codec, consumer);
+        new DequeRecipe<>(requests, key(KeyLayout.queue(name)), codec), codec, consumer);
   }
 
   @Override

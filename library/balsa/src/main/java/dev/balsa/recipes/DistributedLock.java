@@ -24,9 +24,13 @@ import org.jspecify.annotations.Nullable;
  * }
  * }
  *
- * <p>The methods of {@link Lock} are reentrant and bind the lock to the calling thread. Reentering
- * a lock that has been lost throws {@link LockLostException}. In contrast, {@link #acquire} returns
- * a {@link Hold}, which belongs to no thread and is not reentrant.
+ * <p>The methods of {@link Lock} are reentrant and bind the lock to the calling thread. If that
+ * thread ends, the lock is released within a third of the lease's TTL. In contrast, {@link
+ * #acquire} returns a {@link Hold}, which belongs to no thread and is not reentrant.
+ *
+ * <p>Reentering a lock that has been lost throws {@link LockLostException}. Once that exception or
+ * {@link #isHeldByCurrentThread} has told a thread of the loss, it need not call {@link #unlock}:
+ * its next attempt acquires the lock anew, with a hold count of one.
  *
  * <h2 id="waiting">Waiting</h2>
  *
@@ -69,7 +73,7 @@ public interface DistributedLock extends Lock {
   /**
    * Returns how many calls of {@link #unlock} the current thread still has to make.
    *
-   * @return the hold count, which is not affected by a loss
+   * @return the hold count, which a loss does not affect until the thread locks again
    */
   int holdCount();
 

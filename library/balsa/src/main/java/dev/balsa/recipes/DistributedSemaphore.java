@@ -54,8 +54,7 @@ public interface DistributedSemaphore {
 
   /**
    * Sets the total number of permits. Holders keep their permits even if they exceed the new total.
-   * Existing objects remain usable, but the semaphore must be opened with the new number from now
-   * on.
+   * The total applies to all processes, whatever number they open the semaphore with.
    *
    * @param permits the new total, at least 0
    */

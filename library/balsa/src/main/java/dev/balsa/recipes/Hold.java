@@ -3,9 +3,10 @@ package dev.balsa.recipes;
 import dev.balsa.exception.LockLostException;
 
 /**
- * Represents ownership of a lock, of permits or of a queue element. A hold ends when it is closed
- * or lost. It is lost if the lease of its member or client expires, that instance stops, or another
- * client deletes its key. A lost hold is never regained.
+ * Represents ownership of a lock, of permits, of a queue element or of an election's leadership. A
+ * hold ends when it is closed or lost. It is lost if the lease of its member or client expires,
+ * that instance stops or can no longer watch the key, or another client deletes the key. A lost
+ * hold is never regained.
  *
  * <p>A thread can be paused between {@link #isHeld} and its next instruction, and lose the hold
  * meanwhile. Guard data in Balsa with {@link Transaction#require}, and other resources with the
@@ -20,7 +21,8 @@ import dev.balsa.exception.LockLostException;
  * }
  * }
  *
- * <p>Holds are thread-safe and do not belong to a thread.
+ * <p>Holds are thread-safe and do not belong to a thread, except that the hold of {@link
+ * DistributedLock#current} is lost when the thread that locked it ends.
  */
 public interface Hold extends AutoCloseable {
   /**

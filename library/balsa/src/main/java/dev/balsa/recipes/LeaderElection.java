@@ -3,7 +3,6 @@ package dev.balsa.recipes;
 import dev.balsa.exception.RequestFailedException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -15,9 +14,14 @@ import java.util.function.LongConsumer;
  * {@snippet :
  * LeaderElection election = balsa.election("scheduler");
  * election.onFollower(token -> System.out.println("stopping the scheduler"));
- * election.onLeader(token -> System.out.println("starting the scheduler with token " + token));
+ * election.onLeader(hold -> System.out.println("starting with token " + hold.token()));
  * election.campaign();
  * }
+ *
+ * <p>The leader receives a {@link Hold} for each term, to fence its writes with {@link
+ * Transaction#require}. It need not close the hold. After {@link #resign} or {@link #close}, the
+ * hold remains valid until {@code onFollower} has returned. Closing the hold ends the term without
+ * waiting for {@code onFollower}, and the candidate campaigns again.
  *
  * <p>Elections are thread-safe. An election without candidates stores nothing, so it need not be
  * deleted.
@@ -43,16 +47,19 @@ public interface LeaderElection extends AutoCloseable {
   /**
    * Registers a listener that is called whenever this candidate becomes the leader, and also if it
    * already is. One thread makes all calls in order: for each token, first {@code onLeader} and
-   * then {@code onFollower}. Exceptions are logged.
+   * then {@code onFollower}.
    *
-   * @param listener receives the {@linkplain Hold#token fencing token}
+   * <p>If the listener throws, the exception is logged, and this candidate resigns and campaigns
+   * again after a second. A listener that is still running when the hold is lost is interrupted.
+   *
+   * @param listener receives the hold of the term
    */
-  void onLeader(LongConsumer listener);
+  void onLeader(Consumer<Hold> listener);
 
   /**
    * Registers a listener that is called whenever this candidate stops being the leader. After a
    * lost lease, another candidate may already lead. Register it before campaigning, so that it
-   * misses no call.
+   * misses no call. Exceptions are logged.
    *
    * @param listener receives the token of the term that has ended
    */
@@ -71,23 +78,23 @@ public interface LeaderElection extends AutoCloseable {
   /**
    * Waits until this candidate is the leader.
    *
-   * @return the fencing token
+   * @return the hold of the term
    * @throws IllegalStateException if this participant is not campaigning, or is closed before it
    *     leads
    * @throws InterruptedException if the thread is interrupted on entry or while waiting
    */
-  long waitUntilLeader() throws InterruptedException;
+  Hold waitUntilLeader() throws InterruptedException;
 
   /**
    * Waits until this candidate is the leader or a timeout elapses. The campaign continues in either
    * case.
    *
    * @param timeout the maximum time to wait
-   * @return the fencing token, or empty if the timeout elapses or this participant is closed
+   * @return the hold of the term, or empty if the timeout elapses or this participant is closed
    * @throws IllegalStateException if this participant has not started campaigning
    * @throws InterruptedException if the thread is interrupted on entry or while waiting
    */
-  OptionalLong waitUntilLeader(Duration timeout) throws InterruptedException;
+  Optional<Hold> waitUntilLeader(Duration timeout) throws InterruptedException;
 
   /**
    * Returns whether this candidate is the leader, without sending a request.

@@ -47,8 +47,8 @@ public final class BalsaLockRegistry implements LockRegistry {
   }
 
   /**
-   * Returns the lock for a key, without acquiring it. Equal keys return the same object. Unless the
-   * key starts with {@code /}, the lock is also the one that {@link Balsa#lock} returns.
+   * Returns the lock for a key, without acquiring it. Equal keys return the same object. The lock
+   * is the one that {@link Balsa#lock} returns.
    *
    * @param lockKey a string that is a valid name of a lock
    * @return the lock
@@ -65,7 +65,7 @@ public final class BalsaLockRegistry implements LockRegistry {
     CachedLock cached = locks.get(key);
     DistributedLock lock = cached == null ? null : cached.get();
     if (lock == null) {
-      lock = balsa.lock(name(key));
+      lock = balsa.lock(key);
       locks.put(key, new CachedLock(key, lock, collected));
     }
     return lock;
@@ -82,11 +82,6 @@ public final class BalsaLockRegistry implements LockRegistry {
       CachedLock cached = (CachedLock) each;
       locks.remove(cached.key, cached);
     }
-  }
-
-  /** Balsa treats a name with a leading slash as an etcd prefix, so /a would wait for /a/b. */
-  private static String name(String key) {
-    return key.startsWith("/") ? "/lock/" + key.replace("%", "%25").replace("/", "%2F") : key;
   }
 
   private static final class CachedLock extends WeakReference<DistributedLock> {

@@ -176,6 +176,19 @@ class BalsaLockRegistryTest {
   }
 
   @Test
+  void aLostLockThatWasNeverUnlockedCanBeUsedAgain() throws InterruptedException {
+    second.obtain("/export").lock();
+    cluster.isolate(client);
+    cluster.advance(Duration.ofSeconds(15));
+    cluster.heal();
+    cluster.advance(Duration.ofSeconds(5));
+    assertThat(second.obtain("/export").isHeldByCurrentThread()).isFalse();
+
+    assertThat(second.executeLocked("/export", () -> client.lock("/export").holdCount())).isOne();
+    assertThat(first.obtain("/export").tryLock()).isTrue();
+  }
+
+  @Test
   void aKeyMustBeAString() {
     assertThatThrownBy(() -> first.obtain(42)).hasMessageContaining("must be a String");
   }

@@ -13,6 +13,8 @@ import dev.balsa.exception.RejectedException.Reason;
 import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.server.ClientPort;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -69,6 +71,29 @@ class ClientPortTest extends ContractSuite {
         assertThat(ann.lock("a").tryAcquire(BRIEFLY)).isNull();
         assertThat(delivery.value()).isEqualTo(3);
         delivery.done();
+      }
+    }
+  }
+
+  @Test
+  void onePrefixCoversNamespaceWithItsStateMachines(@TempDir Path directory) throws Exception {
+    try (BalsaMember member =
+            Balsa.builder()
+                .members("127.0.0.1:" + Ports.reserve())
+                .directory(directory)
+                .namespace("shop")
+                .machine(Ledger::new)
+                .start();
+        var port = ClientPort.open(member, new InetSocketAddress("127.0.0.1", 0))) {
+      assertThat(member.waitUntilReady(Await.TIMEOUT)).isTrue();
+      enableAuthentication(port.address(), "/namespace/shop/");
+      var builder = client(List.of(port.address())).credentials("ann", PASSWORD);
+      try (Balsa outside = builder.connect();
+          Balsa ann = builder.namespace("shop").connect();
+          var _ = ann.lock("a").acquire()) {
+        assertThat(ann.machine("Ledger", Long.class, Long.class).apply(2L)).isEqualTo(2);
+        assertThat(member.lock("a").tryLock()).isFalse();
+        assertRejected(Reason.PERMISSION_DENIED, () -> outside.counter("a").add(1));
       }
     }
   }

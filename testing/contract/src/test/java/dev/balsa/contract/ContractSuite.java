@@ -59,7 +59,12 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ContractSuite
-    implements DataContract, MapContract, TransactionContract, LockContract, CallContract {
+    implements DataContract,
+        MapContract,
+        TransactionContract,
+        LockContract,
+        CallContract,
+        CallbackContract {
   static final TestConfiguration CONFIGURATION = TestConfiguration.CURRENT;
   static final String PASSWORD = "secret";
 

@@ -138,11 +138,11 @@ interface LockContract extends Deployment {
       List<Optional<String>> observed = new CopyOnWriteArrayList<>();
       two.onLeaderChange(observed::add);
       assertThat(two.leader()).isEmpty();
-      long token = one.campaign("one").waitUntilLeader();
+      long token = one.campaign("one").waitUntilLeader().token();
       assertThat(two.campaign("two").waitUntilLeader(BRIEFLY)).isEmpty();
       assertThat(two.leader()).contains("one");
       one.resign();
-      assertThat(two.waitUntilLeader()).isGreaterThan(token);
+      assertThat(two.waitUntilLeader().token()).isGreaterThan(token);
       assertThat(one.isLeader()).isFalse();
       Await.until("the change is observed", () -> observed.contains(Optional.of("two")));
     }

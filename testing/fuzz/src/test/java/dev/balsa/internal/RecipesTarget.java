@@ -120,7 +120,9 @@ final class RecipesTarget implements FuzzTarget {
               balsa -> {
                 var semaphore = balsa.semaphore(NAME, 2);
                 close(semaphore.tryAcquire(1, SOON));
-                Check.that(semaphore.available() <= 2, "no more permits are available than exist");
+                Check.that(
+                    semaphore.available() <= semaphore.permits(),
+                    "no more permits are available than exist");
               }),
           new Recipe(
               KeyLayout.latch(NAME),

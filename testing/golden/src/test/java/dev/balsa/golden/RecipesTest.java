@@ -61,7 +61,7 @@ final class RecipesTest {
       balsa.queue(NAME, Long.class).receive().redeliverAfter(Duration.ofHours(1));
       balsa.queue(NAME, Long.class).receive();
       balsa.lock(NAME).acquire();
-      balsa.lock("/of/etcd").acquire();
+      balsa.etcdLock("/of/etcd").acquire();
       balsa.readWriteLock("read").readLock().acquire();
       balsa.readWriteLock("write").writeLock().acquire();
       balsa.semaphore(NAME, 5).acquire(2);
@@ -99,7 +99,7 @@ final class RecipesTest {
       assertThat(balsa.latch(NAME, 3).count()).isEqualTo(2);
       assertThat(balsa.queue(NAME, Long.class).take()).isEqualTo(3);
       assertThat(balsa.lock(NAME).tryLock()).isFalse();
-      assertThat(balsa.lock("/of/etcd").tryLock()).isFalse();
+      assertThat(balsa.etcdLock("/of/etcd").tryLock()).isFalse();
       assertThat(balsa.readWriteLock("read").writeLock().tryLock()).isFalse();
       assertThat(balsa.readWriteLock("read").readLock().tryLock()).isTrue();
       assertThat(balsa.readWriteLock("write").readLock().tryLock()).isFalse();

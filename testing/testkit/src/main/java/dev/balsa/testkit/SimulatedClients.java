@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The clients of a test cluster, and the network between them and the members. */
 final class SimulatedClients {
@@ -35,8 +36,9 @@ final class SimulatedClients {
    * Starts a client.
    *
    * @param isEtcd whether the members behave like etcd toward this client
+   * @param namespace the namespace of the client, or null for none
    */
-  RemoteBalsa connect(boolean isEtcd) {
+  RemoteBalsa connect(boolean isEtcd, @Nullable String namespace) {
     String name = "client-" + (clients.size() + 1);
     var process = new SimulatedClient(scheduler, name, random.nextLong(1L << 50));
     var client =
@@ -47,7 +49,8 @@ final class SimulatedClients {
                 name,
                 settings.node().timeouts().requestTimeoutMillis(),
                 settings.leaseSeconds(),
-                false));
+                false,
+                namespace));
     clients.put(client, process);
     return client;
   }

@@ -49,6 +49,10 @@ final class SimulatedMembers {
   final World world;
   final ThreadScheduler scheduler;
   final SimulatedClients clients;
+
+  /** The namespace of the initial configuration, or null if it has none. */
+  final @Nullable String namespace;
+
   private final List<Slot> slots = new ArrayList<>();
   private Consumer<SimulatedMember> startListener = member -> {};
 
@@ -56,7 +60,9 @@ final class SimulatedMembers {
   SimulatedMembers(
       int size, UnaryOperator<MemberConfig> options, Plan plan, @Nullable Consumer<String> trace) {
     IntStream.range(0, size).forEach(each -> slots.add(new Slot(options)));
-    MemberSettings settings = config(options).memberSettings();
+    MemberConfig initial = config(options);
+    MemberSettings settings = initial.memberSettings();
+    this.namespace = initial.part().namespace();
     this.world = new Run(adapted(plan, settings), trace).world();
     this.scheduler = new ThreadScheduler(world);
     this.clients = new SimulatedClients(scheduler, settings, plan.seed());

@@ -59,6 +59,11 @@ final class SimulatedThreads implements ApplicationThreads {
   }
 
   @Override
+  public boolean hasEnded(Thread thread) {
+    return scheduler.hasEnded(thread);
+  }
+
+  @Override
   public Thread start(String name, Runnable task) {
     return scheduler.start(member, name, task);
   }

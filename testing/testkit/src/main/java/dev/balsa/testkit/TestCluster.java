@@ -9,6 +9,7 @@ import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.simulator.plan.Plan;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -220,12 +221,23 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Starts a client, as {@link Balsa#connect} does, in a separate simulated process.
+   * Starts a client, as {@link Balsa#connect} does, in a separate simulated process. It uses the
+   * {@linkplain MemberBuilder#namespace namespace} of the cluster's configuration.
    *
    * @return a new client, which connects to any member and fails over to the others
    */
   public Balsa client() {
-    return members.clients.connect(false);
+    return members.clients.connect(false, members.namespace);
+  }
+
+  /**
+   * Starts a client in a {@linkplain dev.balsa.ClientBuilder#namespace namespace}.
+   *
+   * @param namespace the name of the namespace
+   * @return a new client
+   */
+  public Balsa client(String namespace) {
+    return members.clients.connect(false, Objects.requireNonNull(namespace, "namespace"));
   }
 
   /**
@@ -235,7 +247,7 @@ public final class TestCluster implements AutoCloseable {
    * @return a new client
    */
   public Balsa etcdClient() {
-    return members.clients.connect(true);
+    return members.clients.connect(true, members.namespace);
   }
 
   /**

@@ -4,11 +4,13 @@ import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.World;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -53,6 +55,7 @@ final class ThreadScheduler {
 
   private final ArrayDeque<ApplicationThread> ready = new ArrayDeque<>();
   private final Set<ApplicationThread> waiting = new LinkedHashSet<>();
+  private final Set<Thread> exited = Collections.newSetFromMap(new WeakHashMap<>());
   private @Nullable Thread current = Thread.currentThread();
   private volatile boolean isInside;
   private volatile boolean isOver;
@@ -136,6 +139,14 @@ final class ThreadScheduler {
     }
   }
 
+  /**
+   * Returns whether a thread has finished its task. It may still be alive, because it steps the
+   * simulation until another thread can run.
+   */
+  synchronized boolean hasEnded(Thread thread) {
+    return exited.contains(thread) || !thread.isAlive();
+  }
+
   /** Returns whether the calling thread belongs to a member rather than to the test. */
   static boolean isOwn() {
     return OWNER.get() != null;
@@ -215,6 +226,9 @@ final class ThreadScheduler {
     } catch (Ended ended) {
       // Exit silently, as if the process had been killed.
     } finally {
+      synchronized (this) {
+        exited.add(Thread.currentThread());
+      }
       leave();
     }
   }

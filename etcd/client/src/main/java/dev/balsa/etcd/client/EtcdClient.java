@@ -19,6 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +72,7 @@ public final class EtcdClient implements AutoCloseable {
   final ClientSettings settings;
   final Function<Duration, Executor> delay;
   private final Map<Metadata.Key<String>, String> metadata = new ConcurrentHashMap<>();
-  private volatile @Nullable AuthenticateRequest credentials;
+  private volatile @Nullable Supplier<CompletableFuture<AuthenticateRequest>> credentials;
 
   /** The most recent renewal of the token. Guarded by {@code this}. */
   private CompletableFuture<AuthenticateResponse> renewal =
@@ -134,14 +135,25 @@ public final class EtcdClient implements AutoCloseable {
    * @param timeout for all attempts together, or null for none
    */
   public void login(String user, String password, @Nullable Duration timeout) {
-    credentials = AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
+    var request = AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
+    setCredentials(() -> CompletableFuture.completedFuture(request));
     try {
-      setToken(authenticate(timeout).execute());
+      setToken(call(Rpc.AUTHENTICATE, request, timeout));
     } catch (ClientException.Rejected rejected) {
       if (!rejected.reason().equals(AUTH_NOT_ENABLED)) {
         throw rejected;
       }
     }
+  }
+
+  /**
+   * Replaces the credentials with which the client logs in when a member rejects its token.
+   *
+   * @param source called for each login, and must not block. If its future fails, the calls that
+   *     wait for the login fail as not done
+   */
+  public void setCredentials(Supplier<CompletableFuture<AuthenticateRequest>> source) {
+    credentials = source;
   }
 
   /**
@@ -296,13 +308,16 @@ public final class EtcdClient implements AutoCloseable {
       shared = renewal;
     }
     if (isOwner) {
-      authenticate(timeout)
-          .start()
-          .whenComplete((response, failure) -> {
+      Objects.requireNonNull(credentials)
+          .get()
+          .whenComplete((request, failure) -> {
             if (failure == null) {
-              setToken(response);
+              authenticate(request, timeout, own);
+            } else {
+              Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+              own.completeExceptionally(
+                  ClientException.unavailable("cannot get the credentials: " + cause));
             }
-            complete(own, response, failure);
           });
     } else {
       shared.whenComplete((response, failure) -> complete(own, response, failure));
@@ -325,9 +340,18 @@ public final class EtcdClient implements AutoCloseable {
     }
   }
 
-  private UnaryCall<AuthenticateRequest, AuthenticateResponse> authenticate(
-      @Nullable Duration timeout) {
-    return new UnaryCall<>(this, Rpc.AUTHENTICATE, Objects.requireNonNull(credentials), timeout);
+  @SuppressWarnings("FutureReturnValueIgnored") // The callback completes the result either way.
+  private void authenticate(
+      AuthenticateRequest request,
+      @Nullable Duration timeout,
+      CompletableFuture<AuthenticateResponse> result) {
+    callAsync(Rpc.AUTHENTICATE, request, timeout)
+        .whenComplete((response, failure) -> {
+          if (failure == null) {
+            setToken(response);
+          }
+          complete(result, response, failure);
+        });
   }
 
   private void setToken(AuthenticateResponse response) {

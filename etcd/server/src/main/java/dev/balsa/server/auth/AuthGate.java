@@ -51,9 +51,7 @@ public final class AuthGate implements Interceptor {
       return;
     }
     String method = call.method().name();
-    Consumer<Access> rule =
-        access ->
-            MethodRules.check(method, request, access, member.limits(), member.node().level());
+    Consumer<Access> rule = access -> MethodRules.check(method, request, access, member);
     Consumer<Verdict> decide =
         verdict -> {
           Access access = verdict.access();

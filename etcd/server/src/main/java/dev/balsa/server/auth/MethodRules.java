@@ -24,6 +24,7 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.server.kv.KvRequests;
 import dev.balsa.server.kv.SessionService;
 import dev.balsa.server.rpc.Protos;
+import dev.balsa.server.rpc.ServedMember;
 
 /**
  * The permissions that each method requires while authentication is enabled. Methods that are not
@@ -49,11 +50,11 @@ final class MethodRules {
   }
 
   /** Throws a {@link KvException} if the call is not permitted. */
-  static void check(
-      String method, Message request, Access access, StoreLimits limits, int clusterLevel) {
+  static void check(String method, Message request, Access access, ServedMember member) {
     if (access.isUnchecked()) {
       return;
     }
+    StoreLimits limits = member.limits();
     switch (method) {
       case "Auth/Authenticate", "Auth/AuthStatus", "Health/Check", "Health/Watch" -> {}
       // Clients expect each watch to be rejected individually, inside the stream.
@@ -86,8 +87,7 @@ final class MethodRules {
           checkValid(txn, access, limits);
         }
       }
-      case "Session/Execute" ->
-          checkCommand((ExecuteRequest) request, access, limits, clusterLevel);
+      case "Session/Execute" -> checkCommand((ExecuteRequest) request, access, member);
       default -> checkByRequest(request, access);
     }
   }
@@ -96,14 +96,14 @@ final class MethodRules {
    * Checks a write before it is proposed, too. A session stores the store's verdict as the result,
    * so a client could not resend the write after renewing its token.
    */
-  private static void checkCommand(
-      ExecuteRequest command, Access access, StoreLimits limits, int clusterLevel) {
+  private static void checkCommand(ExecuteRequest command, Access access, ServedMember member) {
     access.checkLogin();
     if (command.hasMachine()) {
-      Bytes key = Bytes.utf8("/machine/" + command.getMachine().getName());
+      Bytes key = Bytes.utf8(member.machinePrefix().utf8() + command.getMachine().getName());
       access.checkRange(Permission.Type.WRITE, KeyRange.of(key, Bytes.EMPTY));
     } else {
-      checkValid(SessionService.storeRequest(command, clusterLevel), access, limits);
+      checkValid(
+          SessionService.storeRequest(command, member.node().level()), access, member.limits());
     }
   }
 

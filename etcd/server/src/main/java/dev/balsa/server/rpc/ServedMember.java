@@ -44,6 +44,8 @@ import java.util.function.Supplier;
  * @param peerCertificates see {@link dev.balsa.net.tcp.TcpTransport#pollCertificates}
  * @param snapshotProblem supplies the reason that it cannot take snapshots, if any
  * @param ids translates the IDs in etcd's API
+ * @param machinePrefix with the name of a state machine, the key on which its callers need
+ *     permission
  */
 public record ServedMember(
     Supplier<Identity> identitySupplier,
@@ -57,7 +59,8 @@ public record ServedMember(
     Function<PeerCalls.Handler, PeerCalls> calls,
     Supplier<Optional<CurrentCertificates>> peerCertificates,
     Supplier<Optional<String>> snapshotProblem,
-    EtcdIds ids) {
+    EtcdIds ids,
+    Bytes machinePrefix) {
   public Identity identity() {
     return identitySupplier.get();
   }
@@ -112,6 +115,7 @@ public record ServedMember(
         member.transport()::calls,
         member.transport()::pollCertificates,
         () -> Optional.ofNullable(member.snapshotProblem()),
-        new EtcdIds(member.identity().clusterId(), member.aliases()));
+        new EtcdIds(member.identity().clusterId(), member.aliases()),
+        member.key(Bytes.utf8("/machine/")));
   }
 }

@@ -230,7 +230,8 @@ final class SimulatedServers implements World.Observer, AutoCloseable {
               _ -> new PeerCalls(new Security.LoopbackOnly(), id),
               Optional::empty,
               Optional::empty,
-              new EtcdIds(1, List.of()));
+              new EtcdIds(1, List.of()),
+              Bytes.utf8("/machine/"));
       WorkerPool workers =
           new WorkerPool(new SimulatedExecutor(this::schedule), 3, limits.tracker(), () -> 0);
       services = ApiServers.withoutPort(member, SETTINGS, workers, limits);

@@ -3,18 +3,19 @@ package dev.balsa.internal.locks;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.LeaderCallbacks;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -35,6 +36,11 @@ public final class ElectionRecipe implements LeaderElection {
   private final Signal changed = new Signal();
   private final List<Signal> observers = new CopyOnWriteArrayList<>();
   private volatile @Nullable LeasedKey candidacy;
+
+  /** The key of the current or the last term. Unlike a candidacy, it has been granted. */
+  private volatile @Nullable LeasedKey leadership;
+
+  private volatile boolean hasOnLeaderFailed;
   private volatile boolean isCampaigning;
   private volatile boolean isClosed;
   private volatile boolean isLeftToExpire;
@@ -78,8 +84,24 @@ public final class ElectionRecipe implements LeaderElection {
   }
 
   @Override
-  public void onLeader(LongConsumer listener) {
-    callbacks.onLeader(listener);
+  public void onLeader(Consumer<Hold> listener) {
+    Objects.requireNonNull(listener, "listener");
+    callbacks.onLeader(token -> {
+      try {
+        listener.accept(Objects.requireNonNull(leadership));
+      } catch (Throwable thrown) {
+        // A leader whose work has not started would keep all other candidates from doing it.
+        LOGGER.log(
+            System.Logger.Level.WARNING, "resigning from " + this + ": onLeader failed", thrown);
+        hasOnLeaderFailed = true;
+        endTerm(token);
+      }
+    });
+  }
+
+  private void endTerm(long token) {
+    callbacks.end(token);
+    changed.raise();
   }
 
   @Override
@@ -94,7 +116,7 @@ public final class ElectionRecipe implements LeaderElection {
   }
 
   @Override
-  public long waitUntilLeader() throws InterruptedException {
+  public Hold waitUntilLeader() throws InterruptedException {
     return waitUntilLeader(ChronoUnit.FOREVER.getDuration()).orElseThrow(this::closed);
   }
 
@@ -105,24 +127,22 @@ public final class ElectionRecipe implements LeaderElection {
   }
 
   @Override
-  public OptionalLong waitUntilLeader(Duration timeout) throws InterruptedException {
+  public Optional<Hold> waitUntilLeader(Duration timeout) throws InterruptedException {
     context.rejectInTransaction();
     Retries.throwIfInterrupted();
     if (!isCampaigning) {
       throw new IllegalStateException("not campaigning in " + this + "; call campaign() first");
     }
-    long token = token();
-    return token != 0 ? OptionalLong.of(token) : callbacks.await(timeout);
+    // isLeader also ends a term whose lease has expired, so the wait does not report that term.
+    return isLeader() || callbacks.await(timeout).isPresent()
+        ? Optional.ofNullable(leadership)
+        : Optional.empty();
   }
 
   @Override
   public boolean isLeader() {
-    return token() != 0;
-  }
-
-  private long token() {
-    LeasedKey own = candidacy;
-    return own != null && own.isHeld() && callbacks.term() == own.token() ? own.token() : 0;
+    LeasedKey own = leadership;
+    return own != null && own.isHeld() && callbacks.term() == own.token();
   }
 
   @Override
@@ -172,9 +192,14 @@ public final class ElectionRecipe implements LeaderElection {
       while (!isClosed) {
         try {
           runForOneTerm(value);
+          if (hasOnLeaderFailed) {
+            hasOnLeaderFailed = false;
+            pause();
+          }
         } catch (RequestFailedException failure) {
-          if (Failures.storeError(failure) == KvError.NO_SPACE) {
-            changed.await(context.deadline(RETRY));
+          KvError error = Failures.storeError(failure);
+          if (error == KvError.NO_SPACE || error == KvError.AUTH_FAILED) {
+            pause();
           } else {
             Retries.pauseOrThrow(failure, context.noDeadline());
           }
@@ -182,6 +207,13 @@ public final class ElectionRecipe implements LeaderElection {
       }
     } catch (InterruptedException | RuntimeException failure) {
       closeAfter(failure);
+    }
+  }
+
+  private void pause() throws InterruptedException {
+    Deadline deadline = context.deadline(RETRY);
+    while (!isClosed && !deadline.hasExpired()) {
+      changed.await(deadline);
     }
   }
 
@@ -219,12 +251,19 @@ public final class ElectionRecipe implements LeaderElection {
         hasCallbackThread = true;
         callbacks.start();
       }
+      leadership = own;
       callbacks.leads(isClosed ? 0 : own.token());
     }
-    own.whenLost(() -> callbacks.leads(0));
+    own.whenClosed(() -> endTerm(own.token()));
+    own.whenLost(() -> {
+      endTerm(own.token());
+      // An onLeader that does the leader's work would otherwise continue it, and delay onFollower.
+      callbacks.interruptOnLeader();
+    });
     while (isLeader()) {
       changed.await(context.noDeadline());
     }
+    callbacks.end(own.token());
     callbacks.awaitFollowerNotified();
   }
 

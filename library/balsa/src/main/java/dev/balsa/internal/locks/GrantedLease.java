@@ -181,8 +181,8 @@ final class GrantedLease {
     }
   }
 
-  /** Renews the lease until it is lost. */
-  void keepAlive() throws InterruptedException {
+  /** Renews the lease until it is lost, and runs a task that does not block after each attempt. */
+  void keepAlive(Runnable afterRenewal) throws InterruptedException {
     long ttlNanos = TimeUnit.SECONDS.toNanos(acknowledged.ttlSeconds());
     while (isValid()) {
       Renewal last = acknowledged;
@@ -191,6 +191,7 @@ final class GrantedLease {
       long restNanos = ttlNanos / RENEWALS_PER_TTL - ageNanos;
       if (restNanos <= 0) {
         renew();
+        afterRenewal.run();
         restNanos = Math.min(ttlNanos / REPEATS_PER_TTL, last.guaranteedNanos() - ageNanos);
       }
       lost.await(new Deadline(threads, nowNanos, restNanos));

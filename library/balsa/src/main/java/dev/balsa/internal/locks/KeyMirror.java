@@ -197,7 +197,7 @@ class KeyMirror implements AutoCloseable {
     }
     RuntimeException failed = failure;
     if (failed != null) {
-      own.lose(String.valueOf(failed.getMessage()));
+      own.revoke(String.valueOf(failed.getMessage()));
     } else if (isDeleted) {
       own.onDeleted();
     }
@@ -254,7 +254,7 @@ class KeyMirror implements AutoCloseable {
       ended = List.copyOf(ownKeys.values());
       wakeObservers();
     }
-    ended.forEach(own -> own.lose(String.valueOf(cause.getMessage())));
+    ended.forEach(own -> own.revoke(String.valueOf(cause.getMessage())));
   }
 
   /** Adds a user, unless the mirror has been closed or has failed. */

@@ -40,6 +40,9 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   /** Completes with the reason for the loss. Never completes if the key is closed first. */
   private final CompletableFuture<String> loss = new CompletableFuture<>();
 
+  /** Completes when the application calls {@link #close}. */
+  private final CompletableFuture<Boolean> closing = new CompletableFuture<>();
+
   private volatile boolean isDeleted;
 
   /**
@@ -114,6 +117,20 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
       lease.removeHolder(this);
       changed.raise();
     }
+  }
+
+  /** Reports a loss while the key still exists, and deletes it, because its lease is renewed. */
+  final void revoke(String reason) {
+    if (isHeld()) {
+      LOGGER.log(System.Logger.Level.WARNING, "releasing " + this + ": " + reason);
+      lose(reason);
+      Retries.inBackground(context.threads(), lease::isValid, deletion()::await);
+    }
+  }
+
+  /** Runs an action that must not block before {@link #close} deletes the key. */
+  final void whenClosed(Runnable action) {
+    var unused = closing.thenRun(action);
   }
 
   public final Bytes key() {
@@ -228,6 +245,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
       return true;
     }
     unwatch();
+    closing.complete(true);
     try {
       return wasHeld && deletion().awaitUninterruptibly().succeeded();
     } catch (RequestFailedException unanswered) {

@@ -96,12 +96,13 @@ public record LockRecipe(RecipeContext context, Bytes prefix, Mode mode)
 
   @Override
   public boolean isHeldByCurrentThread() {
-    return holdCount() > 0 && current().isHeld();
+    return context.threadHolds().isHeld(prefix, mode);
   }
 
   @Override
   public void lock() {
     Deadline never = context.noDeadline();
+    context.threadHolds().forgetIfLost(prefix);
     rejectUpgrade();
     if (!reenter()) {
       enter(acquisition(never).awaitUninterruptibly());
@@ -112,6 +113,7 @@ public record LockRecipe(RecipeContext context, Bytes prefix, Mode mode)
   public void lockInterruptibly() throws InterruptedException {
     Deadline never = context.noDeadline();
     Retries.throwIfInterrupted();
+    context.threadHolds().forgetIfLost(prefix);
     rejectUpgrade();
     if (!reenter()) {
       enter(acquisition(never).await());
@@ -121,6 +123,7 @@ public record LockRecipe(RecipeContext context, Bytes prefix, Mode mode)
   @Override
   public boolean tryLock() {
     Deadline now = context.deadline(Duration.ZERO);
+    context.threadHolds().forgetIfLost(prefix);
     return !isUpgrade() && (reenter() || enter(acquisition(now).awaitUninterruptibly()));
   }
 
@@ -128,6 +131,7 @@ public record LockRecipe(RecipeContext context, Bytes prefix, Mode mode)
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
     Deadline deadline = context.deadline(Duration.ofNanos(unit.toNanos(time)));
     Retries.throwIfInterrupted();
+    context.threadHolds().forgetIfLost(prefix);
     return !isUpgrade() && (reenter() || enter(acquisition(deadline).await()));
   }
 

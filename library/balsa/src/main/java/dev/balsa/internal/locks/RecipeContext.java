@@ -34,7 +34,7 @@ public final class RecipeContext {
   private final Requests requests;
   private final SharedLease lease;
   private final String address;
-  private final ThreadHolds threadHolds = new ThreadHolds();
+  private final ThreadHolds threadHolds;
   private final Map<Bytes, IdleConsumers> idleConsumers = new ConcurrentHashMap<>();
   private final Set<ElectionRecipe> elections = Collections.synchronizedSet(new LinkedHashSet<>());
   private final Map<Record, KeyMirror> mirrors = new HashMap<>();
@@ -48,6 +48,7 @@ public final class RecipeContext {
   public RecipeContext(Requests requests, SharedLease lease, String address) {
     this.requests = requests;
     this.lease = lease;
+    this.threadHolds = lease.threadHolds();
     this.address = address;
     var unused = requests.backend().stopped().thenRun(lease::stop);
   }

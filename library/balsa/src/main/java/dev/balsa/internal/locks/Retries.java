@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 /** Retries requests while the cluster is unavailable. */
 public final class Retries {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long OPERATOR_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private Retries() {}
 
@@ -66,7 +67,8 @@ public final class Retries {
 
   /**
    * Retries requests on a dedicated thread until they succeed, are no longer needed, or the
-   * instance stops.
+   * instance stops. No caller could report a lack of permission or space, so they wait for an
+   * operator to correct it.
    */
   static void inBackground(
       ApplicationThreads threads, BooleanSupplier isNeeded, Runnable requests) {
@@ -74,17 +76,30 @@ public final class Retries {
         .callbacks()
         .execute(() -> {
           try {
-            until(
-                Deadline.never(threads),
-                () -> {
-                  if (isNeeded.getAsBoolean()) {
-                    requests.run();
-                  }
-                  return true;
-                });
+            while (isNeeded.getAsBoolean() && !attempt(threads, requests)) {
+              throwIfInterrupted();
+            }
           } catch (InterruptedException | RequestFailedException stopped) {
             // The lease of a stopped instance expires, which deletes its keys.
           }
         });
+  }
+
+  /** Returns false after a pause if the requests should be repeated. */
+  private static boolean attempt(ApplicationThreads threads, Runnable requests)
+      throws InterruptedException {
+    try {
+      requests.run();
+      return true;
+    } catch (RequestFailedException failure) {
+      if (failure instanceof RejectedException rejected
+          && (rejected.reason() == RejectedException.Reason.PERMISSION_DENIED
+              || rejected.reason() == RejectedException.Reason.NO_SPACE)) {
+        threads.await(new CompletableFuture<>(), OPERATOR_PAUSE_NANOS);
+      } else {
+        pauseOrThrow(failure, Deadline.never(threads));
+      }
+      return false;
+    }
   }
 }

@@ -27,20 +27,14 @@ public record SemaphoreRecipe(RecipeContext context, Bytes prefix, int initialPe
     implements DistributedSemaphore {
   private record Usage(int total, int available) {}
 
-  /** Creates the semaphore in the cluster, or checks that it has the given number of permits. */
+  /** Creates the semaphore in the cluster, unless it exists. */
   public static SemaphoreRecipe open(RecipeContext context, Bytes prefix, int permits) {
     requireNotNegative(permits);
     context.rejectInTransaction();
     Bytes key = WaitQueue.permitsKey(prefix);
-    // A stale match is harmless, because acquisitions always use the stored number.
-    List<KeyValue> known = context.read(new ReadMode.AtLeast(0), RangeRequest.of(key)).kvs();
-    if (known.isEmpty() || WaitQueue.permits(known.getFirst()) != permits) {
-      int stored = WaitQueue.permits(context.putIfAbsent(key, permits).kvs().getFirst());
-      if (stored != permits) {
-        throw new IllegalArgumentException(
-            "%s has %d permits, not %d; open it with %d and call resize to change the number"
-                .formatted(RecipeContext.name(prefix), stored, permits, stored));
-      }
+    // A stale read is harmless, because an acquisition also creates a missing semaphore.
+    if (context.read(new ReadMode.AtLeast(0), RangeRequest.of(key)).kvs().isEmpty()) {
+      context.putIfAbsent(key, permits);
     }
     return new SemaphoreRecipe(context, prefix, permits);
   }

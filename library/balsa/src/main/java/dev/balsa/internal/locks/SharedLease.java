@@ -37,6 +37,7 @@ public final class SharedLease {
   private final ApplicationThreads threads;
   private final @Nullable Bytes prefix;
   private final int ttlSeconds;
+  private final ThreadHolds threadHolds = new ThreadHolds();
   private @Nullable CompletableFuture<GrantedLease> granting;
   private volatile @Nullable GrantedLease granted;
   private volatile long newestId;
@@ -54,6 +55,10 @@ public final class SharedLease {
     this.threads = requests.threads();
     this.prefix = prefix;
     this.ttlSeconds = ttlSeconds;
+  }
+
+  ThreadHolds threadHolds() {
+    return threadHolds;
   }
 
   /**
@@ -104,7 +109,7 @@ public final class SharedLease {
     }
     result.complete(lease);
     try {
-      lease.keepAlive();
+      lease.keepAlive(() -> threadHolds.releaseOfEndedThreads(threads));
     } catch (InterruptedException e) {
       lease.lose("the lease renewal thread was interrupted");
     }

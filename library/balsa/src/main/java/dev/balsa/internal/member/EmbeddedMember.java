@@ -61,7 +61,9 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
       LocalBackend backend) {
     super(
         backend,
-        KeyLayout.leases(member.identity().memberId()),
+        cluster.part().namespace(),
+        KeyLayout.inNamespace(
+            cluster.part().namespace(), KeyLayout.leases(member.identity().memberId())),
         cluster.memberSettings().leaseSeconds(),
         cluster.member(MemberId.number(member.identity().memberId())).address());
     this.cluster = cluster;
@@ -137,7 +139,8 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
     watch();
     leadership.start();
     DutyProposer.start(member, cluster.memberSettings());
-    EarlierLeases.revoke(member, KeyLayout.leases(member.identity().memberId()), recipes.lease());
+    EarlierLeases.revoke(
+        member, key(KeyLayout.leases(member.identity().memberId())), recipes.lease());
     SchemaAnnouncer.start(member, backend, cluster.part().machines());
     return this;
   }

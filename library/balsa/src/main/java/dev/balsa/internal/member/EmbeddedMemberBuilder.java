@@ -158,6 +158,11 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
   }
 
   @Override
+  public MemberBuilder namespace(String name) {
+    return set(config.namespace(name));
+  }
+
+  @Override
   public MemberBuilder quotaBytes(long bytes) {
     Check.range("quotaBytes", bytes, 1 << 10, StoreLimits.STORE_BYTES_MAX);
     hasQuota = true;

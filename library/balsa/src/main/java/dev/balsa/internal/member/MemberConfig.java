@@ -6,6 +6,7 @@ import dev.balsa.core.Configuration;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.internal.machine.MachineType;
 import dev.balsa.internal.machine.MachineTypes;
+import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.net.HostPort;
@@ -61,9 +62,10 @@ public record MemberConfig(
       boolean rejoins,
       List<MachineType<?, ?, ?>> machines,
       Build build,
-      List<Long> aliases) {
+      List<Long> aliases,
+      @Nullable String namespace) {
     /** An initial member without custom state machines. */
-    static final Part DEFAULT = new Part(false, false, List.of(), Build.current(), List.of());
+    static final Part DEFAULT = new Part(false, false, List.of(), Build.current(), List.of(), null);
   }
 
   /** Creates an observer for a member that is about to start. */
@@ -190,29 +192,66 @@ public record MemberConfig(
    * with its number, it is fenced, and joins as that directory's replacement on its next start.
    */
   public MemberConfig joining() {
-    return part(new Part(true, part.rejoins(), part.machines(), part.build(), part.aliases()));
+    return part(
+        new Part(
+            true, part.rejoins(), part.machines(), part.build(), part.aliases(), part.namespace()));
   }
 
   /** Returns a copy for a member that replaces a lost directory; see docs/server/repair.md. */
   public MemberConfig rejoining() {
-    return part(new Part(part.joins(), true, part.machines(), part.build(), part.aliases()));
+    return part(
+        new Part(
+            part.joins(), true, part.machines(), part.build(), part.aliases(), part.namespace()));
   }
 
   /** Returns a copy with an additional state machine; see {@link dev.balsa.MemberBuilder}. */
   public <C, R extends @Nullable Object, S> MemberConfig machine(
       Supplier<? extends Machine<C, R, S>> factory) {
     var machines = MachineTypes.with(part.machines(), MachineTypes.of(factory));
-    return part(new Part(part.joins(), part.rejoins(), machines, part.build(), part.aliases()));
+    return part(
+        new Part(
+            part.joins(),
+            part.rejoins(),
+            machines,
+            part.build(),
+            part.aliases(),
+            part.namespace()));
   }
 
   /** Returns a copy for a member that acts as another build, for tests of upgrades. */
   public MemberConfig build(Build build) {
-    return part(new Part(part.joins(), part.rejoins(), part.machines(), build, part.aliases()));
+    return part(
+        new Part(
+            part.joins(),
+            part.rejoins(),
+            part.machines(),
+            build,
+            part.aliases(),
+            part.namespace()));
   }
 
   /** Returns a copy with the given {@link Bootstrap#aliases}, which a new directory stores. */
   public MemberConfig aliases(List<Long> aliases) {
-    return part(new Part(part.joins(), part.rejoins(), part.machines(), part.build(), aliases));
+    return part(
+        new Part(
+            part.joins(),
+            part.rejoins(),
+            part.machines(),
+            part.build(),
+            aliases,
+            part.namespace()));
+  }
+
+  public MemberConfig namespace(String namespace) {
+    KeyLayout.checked("namespace", namespace);
+    return part(
+        new Part(
+            part.joins(),
+            part.rejoins(),
+            part.machines(),
+            part.build(),
+            part.aliases(),
+            namespace));
   }
 
   private MemberConfig part(Part newPart) {

@@ -67,7 +67,8 @@ public final class RemoteBackend implements Backend {
     this.transport = transport;
     this.threads = threads;
     this.settings = settings;
-    this.leasePrefix = KeyLayout.leases(threads.randomId());
+    this.leasePrefix =
+        KeyLayout.inNamespace(settings.namespace(), KeyLayout.leases(threads.randomId()));
     this.observers = new RequestObservers(threads);
     this.loop = new EventLoop(threads);
     this.connection = new Connection(transport, threads, loop, settings);

@@ -24,7 +24,7 @@ public final class RemoteBalsa extends BalsaInstance {
   }
 
   private RemoteBalsa(RemoteBackend backend, ClientSettings settings) {
-    super(backend, null, settings.leaseSeconds(), settings.name());
+    super(backend, settings.namespace(), null, settings.leaseSeconds(), settings.name());
     this.backend = backend;
   }
 

@@ -349,7 +349,9 @@ final class RemoteWatches {
       ifCurrent(() -> {
         reopen();
         connection.watchFailed(failure);
+        // A failed login is repeated, because the client may be about to learn a new password.
         if (failure instanceof KvException rejected
+            && rejected.error() != KvError.AUTH_FAILED
             && rejected.error() != KvError.INVALID_AUTH_TOKEN
             && rejected.error() != KvError.AUTH_OLD_REVISION) {
           List.copyOf(watches).forEach(watch -> watch.fail(Failures.convert(failure)));

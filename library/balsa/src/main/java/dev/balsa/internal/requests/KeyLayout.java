@@ -3,6 +3,7 @@ package dev.balsa.internal.requests;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Maps the names of data structures to store keys. */
 public final class KeyLayout {
@@ -49,11 +50,16 @@ public final class KeyLayout {
   }
 
   public static Bytes lock(String name) {
-    return sharedWithEtcd("/lock/", name);
+    return below("/lock/", name);
   }
 
   public static Bytes election(String name) {
-    return sharedWithEtcd("/election/", name);
+    return below("/election/", name);
+  }
+
+  /** Returns the prefix that etcd's recipes use for a lock or an election. */
+  public static Bytes etcdRecipe(String name) {
+    return Bytes.utf8(checked(name) + "/");
   }
 
   public static Bytes readWriteLock(String name) {
@@ -82,6 +88,11 @@ public final class KeyLayout {
     return below("/lease/", Long.toString(memberId));
   }
 
+  /** Returns the place of a key in a namespace, or the key itself if the namespace is null. */
+  public static Bytes inNamespace(@Nullable String namespace, Bytes key) {
+    return namespace == null ? key : concat(below("/namespace/", namespace), key);
+  }
+
   public static Bytes concat(Bytes prefix, Bytes rest) {
     return new ByteWriter(prefix.length() + rest.length()).raw(prefix).raw(rest).written();
   }
@@ -89,10 +100,6 @@ public final class KeyLayout {
   /** Returns the smallest key that is greater than the given one. */
   public static Bytes after(Bytes key) {
     return concat(key, Bytes.wrap(new byte[1]));
-  }
-
-  private static Bytes sharedWithEtcd(String kind, String name) {
-    return name.startsWith("/") ? Bytes.utf8(checked(name) + "/") : below(kind, name);
   }
 
   private static Bytes below(String kind, String name) {
@@ -114,10 +121,17 @@ public final class KeyLayout {
    * @throws IllegalArgumentException if the name is invalid
    */
   public static String checked(String name) {
-    Objects.requireNonNull(name, "name");
+    return checked("name", name);
+  }
+
+  /** Like {@link #checked(String)}, with the word that a message uses for the name. */
+  public static String checked(String what, String name) {
+    Objects.requireNonNull(name, what);
     if (name.isEmpty() || name.length() > LENGTH_MAX) {
       throw new IllegalArgumentException(
-          "a name must be 1 to "
+          "a "
+              + what
+              + " must be 1 to "
               + LENGTH_MAX
               + " characters long, but its length is "
               + name.length());
@@ -125,7 +139,7 @@ public final class KeyLayout {
     // UTF-8 would replace an unpaired surrogate with '?', so different names would collide.
     if (name.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
       throw new IllegalArgumentException(
-          "invalid name \"" + name + "\": it contains an unpaired surrogate");
+          "invalid " + what + " \"" + name + "\": it contains an unpaired surrogate");
     }
     return name;
   }

@@ -63,6 +63,11 @@ public interface ApplicationThreads extends NanoClock {
     thread.interrupt();
   }
 
+  /** Returns whether a thread that was started has ended. */
+  default boolean hasEnded(Thread thread) {
+    return !thread.isAlive();
+  }
+
   /** Starts a daemon thread that may block. */
   Thread start(String name, Runnable task);
 

@@ -2,12 +2,15 @@ package dev.balsa.internal.threads;
 
 import dev.balsa.exception.LockLostException;
 import dev.balsa.recipes.Hold;
+import dev.balsa.recipes.LeaderElection;
+import dev.balsa.recipes.Subscription;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a blocking call on its own thread, which canceling the future interrupts. */
+/** Runs a blocking call on its own thread, and interrupts it when its result is not wanted. */
 public final class AsyncCall<T extends @Nullable Object> {
   private final ApplicationThreads threads;
   private final Callable<T> call;
@@ -27,6 +30,13 @@ public final class AsyncCall<T extends @Nullable Object> {
       ApplicationThreads threads, Callable<T> call) {
     AsyncCall<T> started = new AsyncCall<>(threads, call);
     started.future.onInterrupt(started::interrupt);
+    // A timeout completes the future without canceling it. Only cancel(false) lets the call finish.
+    var unused =
+        started.future.whenComplete((result, failure) -> {
+          if (!started.future.isCancelled()) {
+            started.interrupt();
+          }
+        });
     threads.callbacks().execute(started::run);
     return started.future;
   }
@@ -70,15 +80,19 @@ public final class AsyncCall<T extends @Nullable Object> {
     }
   }
 
-  /** Releases a hold that the application will never see, because the future was already done. */
+  /** Closes what the application will never see, because the future was already done. */
   private static void release(@Nullable Object result) {
-    Object value = result instanceof Optional<?> optional ? optional.orElse(null) : result;
-    if (value instanceof Hold hold) {
-      try {
-        hold.close();
-      } catch (LockLostException lost) {
-        // Nothing relied on the hold.
+    try {
+      switch (result) {
+        case Optional<?> optional -> optional.ifPresent(AsyncCall::release);
+        case List<?> list -> list.forEach(AsyncCall::release);
+        case Hold hold -> hold.close();
+        case Subscription subscription -> subscription.close();
+        case LeaderElection election -> election.close();
+        case null, default -> {}
       }
+    } catch (LockLostException lost) {
+      // Nothing relied on the hold.
     }
   }
 }

@@ -57,7 +57,9 @@ public final class LeaderCallbacks {
 
   private boolean hasChange;
   private boolean closed;
-  private boolean isInOnFollower;
+
+  /** The term whose onLeader callbacks are running, or 0. Guarded by the lock. */
+  private long onLeaderTerm;
 
   public LeaderCallbacks(String threadName, ApplicationThreads threads) {
     this.threadName = threadName;
@@ -77,6 +79,18 @@ public final class LeaderCallbacks {
     try {
       readyTerm = closed ? 0 : term;
       signalChange();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Ends a term, unless it is already over. Never waits for a callback. */
+  public void end(long term) {
+    lock.lock();
+    try {
+      if (readyTerm == term) {
+        leads(0);
+      }
     } finally {
       lock.unlock();
     }
@@ -177,33 +191,33 @@ public final class LeaderCallbacks {
     }
     try {
       if (!threads.await(ended, TimeUnit.MILLISECONDS.toNanos(waitMillis))) {
-        interruptOnLeader(callbacks);
+        interruptOnLeader();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      interruptOnLeader(callbacks);
+      interruptOnLeader();
     }
   }
 
   /**
-   * Interrupts only onLeader, because an interrupted onFollower would return before the leader's
-   * work has stopped.
+   * Interrupts an onLeader callback whose term is over. It never interrupts onFollower, which would
+   * then return before the leader's work has stopped.
    */
-  private void interruptOnLeader(Thread callbacks) {
+  public void interruptOnLeader() {
     lock.lock();
     try {
-      if (!isInOnFollower) {
-        callbacks.interrupt();
+      if (onLeaderTerm != 0 && onLeaderTerm != readyTerm) {
+        threads.interrupt(Objects.requireNonNull(thread));
       }
     } finally {
       lock.unlock();
     }
   }
 
-  private void setInOnFollower(boolean value) {
+  private void setOnLeaderTerm(long term) {
     lock.lock();
     try {
-      isInOnFollower = value;
+      onLeaderTerm = term;
       Thread.interrupted(); // Clears an interrupt that was meant for onLeader.
     } finally {
       lock.unlock();
@@ -224,9 +238,7 @@ public final class LeaderCallbacks {
       if (announcedTerm != 0 && announcedTerm != ready) {
         long over = announcedTerm;
         announcedTerm = 0;
-        setInOnFollower(true);
         copy(followerListeners).forEach(listener -> invoke(listener, over));
-        setInOnFollower(false);
         followerNotified.complete(this);
       }
       if (ready != 0) {
@@ -234,6 +246,7 @@ public final class LeaderCallbacks {
           followerNotified = new CompletableFuture<>();
         }
         announcedTerm = ready;
+        setOnLeaderTerm(ready);
         for (LeaderListener listener : copy(leaderListeners)) {
           // The term may have ended while the previous listener was running.
           if (listener.notifiedTerm != ready && readyTerm == ready) {
@@ -241,6 +254,7 @@ public final class LeaderCallbacks {
             invoke(listener.listener, ready);
           }
         }
+        setOnLeaderTerm(0);
       }
     }
   }
@@ -265,7 +279,7 @@ public final class LeaderCallbacks {
       try {
         threads.await(next, Long.MAX_VALUE);
       } catch (InterruptedException meantForCallback) {
-        // Only close() interrupts this thread, and the loop will see its change.
+        // A callback has left its interrupt status set.
       }
     }
   }

@@ -40,7 +40,10 @@ class KeyLayoutTest {
         .map(kind -> kind.apply("x").utf8())
         .containsExactly("x/", "x:", "/set/x/", "/multimap/x/", "/queue/x/");
     assertThat(KeyLayout.lock("order:4/2").utf8()).isEqualTo("/lock/order:4%2F2/");
-    assertThat(KeyLayout.lock("/jobs/a").utf8()).isEqualTo("/jobs/a/");
+    assertThat(KeyLayout.lock("/jobs/a").utf8()).isEqualTo("/lock/%2Fjobs%2Fa/");
+    assertThat(KeyLayout.etcdRecipe("/jobs/a").utf8()).isEqualTo("/jobs/a/");
+    assertThat(KeyLayout.inNamespace("a/b", KeyLayout.lock("x")).utf8())
+        .isEqualTo("/namespace/a%2Fb//lock/x/");
   }
 
   @Test

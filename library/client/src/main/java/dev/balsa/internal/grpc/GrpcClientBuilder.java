@@ -4,10 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import dev.balsa.Balsa;
 import dev.balsa.ClientBuilder;
+import dev.balsa.Credentials;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.ClientSettings;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.rpc.AuthenticateRequest;
 import dev.balsa.etcd.rpc.MemberListRequest;
 import dev.balsa.etcd.rpc.MemberListResponse;
 import dev.balsa.exception.BalsaStartException;
@@ -26,6 +28,8 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +45,8 @@ public final class GrpcClientBuilder implements ClientBuilder {
 
   private List<EndpointUrl> endpoints = List.of();
   private @Nullable Tls tls;
-  private @Nullable String user;
-  private String password = "";
+  private @Nullable Supplier<Credentials> credentials;
+  private @Nullable String namespace;
   private Duration requestTimeout = Duration.ofSeconds(10);
   private Duration leaseTtl = Duration.ofSeconds(10);
   private boolean requireExactlyOnce;
@@ -95,8 +99,19 @@ public final class GrpcClientBuilder implements ClientBuilder {
 
   @Override
   public ClientBuilder credentials(String user, String password) {
-    this.user = requireNonNull(user, "user");
-    this.password = requireNonNull(password, "password");
+    Credentials fixed = new Credentials(user, password);
+    return credentials(() -> fixed);
+  }
+
+  @Override
+  public ClientBuilder credentials(Supplier<Credentials> supplier) {
+    credentials = requireNonNull(supplier, "supplier");
+    return this;
+  }
+
+  @Override
+  public ClientBuilder namespace(String name) {
+    namespace = requireNonNull(name, "name");
     return this;
   }
 
@@ -143,7 +158,8 @@ public final class GrpcClientBuilder implements ClientBuilder {
             processName(),
             (int) requestTimeout.toMillis(),
             (int) leaseTtl.toSeconds(),
-            requireExactlyOnce);
+            requireExactlyOnce,
+            namespace);
     Balsa client = new RemoteBalsa(openTransport(), RealThreads.INSTANCE, settings);
     try {
       awaitReady(client);
@@ -237,8 +253,8 @@ public final class GrpcClientBuilder implements ClientBuilder {
     Set<String> errors = new LinkedHashSet<>();
     while (true) {
       try {
-        if (user != null) {
-          client.login(user, password, until(deadline));
+        if (credentials != null) {
+          logIn(client, credentials, requestTimeout, deadline);
         }
         return client.call(
             Rpc.MEMBER_LIST, MemberListRequest.getDefaultInstance(), until(deadline));
@@ -261,6 +277,21 @@ public final class GrpcClientBuilder implements ClientBuilder {
         }
       }
     }
+  }
+
+  private static void logIn(
+      EtcdClient client, Supplier<Credentials> supplier, Duration timeout, long deadlineNanos) {
+    Credentials first = requireNonNull(supplier.get(), "the supplier of credentials returned null");
+    client.login(first.user(), first.password(), until(deadlineNanos));
+    // The supplier may block, so it must not run on the connection's event loop.
+    client.setCredentials(() ->
+        CompletableFuture.supplyAsync(supplier, RealThreads.INSTANCE.callbacks())
+            .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+            .thenApply(current ->
+                AuthenticateRequest.newBuilder()
+                    .setName(current.user())
+                    .setPassword(current.password())
+                    .build()));
   }
 
   private static Duration until(long deadlineNanos) {

@@ -148,7 +148,8 @@ final class GrpcWatchStream implements Transport.WatchStream {
     client
         .callAsync(Rpc.RANGE, read)
         .whenComplete((allowed, failure) -> {
-          if (failure instanceof ClientException.Rejected) {
+          if (failure instanceof ClientException.Rejected rejected
+              && !rejected.reason().equals(KvError.AUTH_FAILED.text())) {
             deliver(() -> {
               receiver.onRejected(reason);
               stream.request(1);

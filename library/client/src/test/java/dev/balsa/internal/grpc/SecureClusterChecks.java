@@ -9,6 +9,7 @@ import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.balsa.Balsa;
 import dev.balsa.ClientBuilder;
+import dev.balsa.Credentials;
 import dev.balsa.core.Bytes;
 import dev.balsa.etcd.auth.Permission;
 import dev.balsa.etcd.client.ClientException;
@@ -22,8 +23,11 @@ import dev.balsa.etcd.rpc.AuthUserChangePasswordRequest;
 import dev.balsa.etcd.rpc.AuthUserGrantRoleRequest;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.BalsaStartException.Kind;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.remote.RemoteBalsa;
 import dev.balsa.internal.remote.Transport;
 import dev.balsa.internal.remote.TransportException;
+import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
@@ -55,6 +59,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -63,7 +70,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks the client against a server with mutual TLS and authentication. The user ann may access
- * the keys that begin with "a", and the common name of a certificate is its user.
+ * the keys that begin with "a" and the namespace "n", and the common name of a certificate is its
+ * user.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class SecureClusterChecks {
@@ -121,6 +129,11 @@ abstract class SecureClusterChecks {
     auth(
         "RoleGrantPermission",
         AuthRoleGrantPermissionRequest.newBuilder().setName("ann").setPerm(keys));
+    keys.setKey(ByteString.copyFromUtf8("/namespace/n/"))
+        .setRangeEnd(ByteString.copyFromUtf8("/namespace/n0"));
+    auth(
+        "RoleGrantPermission",
+        AuthRoleGrantPermissionRequest.newBuilder().setName("ann").setPerm(keys));
     auth("AuthEnable", Empty.newBuilder());
   }
 
@@ -130,9 +143,13 @@ abstract class SecureClusterChecks {
   }
 
   private void invalidateTokens() {
+    changePassword("secret");
+  }
+
+  private void changePassword(String password) {
     auth(
         "UserChangePassword",
-        AuthUserChangePasswordRequest.newBuilder().setName("ann").setPassword("secret"));
+        AuthUserChangePasswordRequest.newBuilder().setName("ann").setPassword(password));
   }
 
   @AfterAll
@@ -195,6 +212,46 @@ abstract class SecureClusterChecks {
     call(ann, PutRequest.of(Bytes.utf8("a-leased"), Bytes.EMPTY).withLease(lease));
     invalidateTokens();
     assertThat(Await.result(ann.renewLease(lease, MILLIS))).isEqualTo(600);
+  }
+
+  @Test
+  void keepsLocksAndListenersWhileThePasswordChanges() throws Exception {
+    var password = new AtomicReference<>("secret");
+    var logins = new AtomicInteger();
+    Transport transport =
+        open(
+            builder("nobody")
+                .credentials(() -> {
+                  if (logins.incrementAndGet() == 2) {
+                    throw new IllegalStateException("the store of secrets is unavailable");
+                  }
+                  return new Credentials("ann", password.get());
+                }));
+    var settings = new dev.balsa.internal.remote.ClientSettings("ann", MILLIS, 600, false, "n");
+    var heard = new CompletableFuture<Object>();
+    try (Balsa client = new RemoteBalsa(transport, RealThreads.INSTANCE, settings);
+        var hold = client.lock("lock").acquire();
+        var listener = client.map("map", String.class).listen(heard::complete)) {
+      changePassword("changed");
+      transport.failOver();
+      Await.until("logins fail repeatedly", () -> logins.get() > 4 || !hold.isHeld());
+      password.set("changed");
+      Await.until("the client has logged in", () -> canWrite(client));
+      Await.result(heard);
+      assertThat(listener.terminated()).isNotDone();
+      assertThat(hold.isHeld()).isTrue();
+    } finally {
+      changePassword("secret");
+    }
+  }
+
+  private static boolean canWrite(Balsa client) {
+    try {
+      client.map("map", String.class).put("key", "value");
+      return true;
+    } catch (RejectedException sharedAnOlderLogin) {
+      return false;
+    }
   }
 
   @Test

@@ -41,6 +41,7 @@ import org.springframework.util.unit.DataSize;
  * @param tls PEM files of the member or the client.
  * @param requestTimeout Time after which a request fails.
  * @param leaseTtl Time for which the locks of a failed instance remain held.
+ * @param namespace Namespace of all keys, which then start with /namespace/NAME/.
  * @param shutdownTimeout Maximum time that shutdown waits for ShedLock tasks that are still running
  *     after their scheduler has stopped.
  * @param probes Whether the application's readiness and liveness include Balsa's.
@@ -70,6 +71,7 @@ record BalsaProperties(
     @Nullable Tls tls,
     @Nullable Duration requestTimeout,
     @Nullable Duration leaseTtl,
+    @Nullable String namespace,
     @DefaultValue("10s") Duration shutdownTimeout,
     @DefaultValue("true") boolean probes) {
 
@@ -155,6 +157,7 @@ record BalsaProperties(
     }
     ifSet(requestTimeout, builder::requestTimeout);
     ifSet(leaseTtl, builder::leaseTtl);
+    ifSet(namespace, builder::namespace);
   }
 
   /** Applies the properties of a member, which may be a local one. */
@@ -199,6 +202,7 @@ record BalsaProperties(
     ifSet(storeCache, size -> builder.storeCacheBytes(size.toBytes()));
     ifSet(requestTimeout, builder::requestTimeout);
     ifSet(leaseTtl, builder::leaseTtl);
+    ifSet(namespace, builder::namespace);
   }
 
   /** Omits the password. */

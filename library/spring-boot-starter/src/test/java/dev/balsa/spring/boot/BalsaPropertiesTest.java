@@ -66,6 +66,14 @@ class BalsaPropertiesTest {
   }
 
   @Test
+  void theNamespaceReachesBothBuilders() {
+    bind("members=a:1 id=1 directory=data namespace=a").applyTo(recording(MemberBuilder.class));
+    bind("endpoints=a:1 namespace=b").applyTo(recording(ClientBuilder.class));
+
+    assertThat(calls).contains("namespace[a]", "namespace[b]");
+  }
+
+  @Test
   void aStatefulSetNeedsOnlyADomainAndADirectory() {
     BalsaProperties properties = bind("stateful-set.service-domain=orders.shop directory=data");
     properties.applyTo(recording(MemberBuilder.class));

@@ -298,7 +298,7 @@ class ConcurrencyContractsTest {
   @Test
   void semaphoreRejectsImpossibleRequests() throws Exception {
     DistributedSemaphore semaphore = one.semaphore("s", 3);
-    assertThatThrownBy(() -> two.semaphore("s", 4)).hasMessageContaining("has 3 permits, not 4");
+    assertThat(two.semaphore("s", 4).permits()).isEqualTo(3);
     assertThatThrownBy(() -> semaphore.acquire(4)).hasMessageContaining("has only 3");
     assertThatThrownBy(() -> semaphore.tryAcquire(4, Duration.ZERO))
         .isInstanceOf(IllegalArgumentException.class);

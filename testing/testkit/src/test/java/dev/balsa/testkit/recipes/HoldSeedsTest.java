@@ -152,12 +152,15 @@ class HoldSeedsTest {
           standing.put(program, election);
           election.onFollower(
               token -> run.check(told.getAndSet(0) == token, "callbacks alternate"));
-          election.onLeader(token -> {
-            run.check(told.getAndSet(token) == 0, "callbacks alternate");
+          election.onLeader(hold -> {
+            run.check(told.getAndSet(hold.token()) == 0, "callbacks alternate");
             terms.incrementAndGet();
             isInCallback.set(true);
-            program.work();
-            isInCallback.set(false);
+            try {
+              program.work();
+            } finally {
+              isInCallback.set(false);
+            }
           });
           for (int i = 0; i < 2 && election.waitUntilLeader(ofSeconds(4)).isPresent(); i++) {
             program.work();

@@ -41,7 +41,7 @@ class LocksTest {
   void holdsUseEtcdKeyLayoutAndShareOneLease(TestCluster cluster) throws Exception {
     BalsaMember member = cluster.member(1);
     Hold hold = member.lock("l").acquire();
-    member.lock("/billing/nightly").acquire();
+    member.etcdLock("/billing/nightly").acquire();
     KeyValue key = keys(member, "/lock/").getFirst();
     assertThat(key.key().utf8()).isEqualTo("/lock/l/%x.1", key.lease());
     assertThat(hold.token()).isEqualTo(key.createRevision());
@@ -76,7 +76,7 @@ class LocksTest {
   }
 
   @Test
-  void lostLockCannotBeReenteredUntilUnlocked(TestCluster cluster) {
+  void lostLockCannotBeReentered(TestCluster cluster) {
     DistributedLock lock = cluster.member(1).lock("l");
     lock.lock();
     LockFaultsTest.write(cluster, DeleteRangeRequest.prefix(Bytes.utf8("/lock/")));

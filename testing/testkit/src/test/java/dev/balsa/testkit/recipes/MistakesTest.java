@@ -131,7 +131,7 @@ class MistakesTest {
   private void assertElectionSurvives(Runnable mistake) throws InterruptedException {
     List<Optional<String>> heard = new CopyOnWriteArrayList<>();
     try (LeaderElection election = balsa.election("e")) {
-      election.onLeader(token -> mistake.run());
+      election.onLeader(hold -> Thread.currentThread().interrupt());
       election.onLeaderChange(leader -> {
         heard.add(leader);
         mistake.run();

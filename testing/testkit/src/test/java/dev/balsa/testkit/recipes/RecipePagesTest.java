@@ -138,8 +138,8 @@ class RecipePagesTest {
     assertThat(exports.available()).isEqualTo(3);
   }
 
-  private void startScheduler(long token) {
-    done.add("start " + (token > 0));
+  private void startScheduler(Hold hold) {
+    done.add("start " + hold.isHeld());
   }
 
   private void stopScheduler() {
@@ -151,7 +151,7 @@ class RecipePagesTest {
     // election.md
     LeaderElection election = balsa.election("scheduler");
     election.onFollower(token -> stopScheduler());
-    election.onLeader(token -> startScheduler(token));
+    election.onLeader(hold -> startScheduler(hold)); // its transactions call tx.require(hold)
     election.campaign();
     // end
     cluster.advance(ofSeconds(5));

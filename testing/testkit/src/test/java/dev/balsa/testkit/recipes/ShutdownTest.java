@@ -158,7 +158,7 @@ class ShutdownTest {
   private CompletableFuture<Long> successor() {
     LeaderElection candidate = other.election("e").campaign();
     cluster.advance(ofMillis(100));
-    return other.async(() -> candidate.waitUntilLeader(ofSeconds(60)).orElseThrow());
+    return other.async(() -> candidate.waitUntilLeader(ofSeconds(60)).orElseThrow().token());
   }
 
   private void assertExpires(CompletableFuture<?> next) {

@@ -1,0 +1,258 @@
+package dev.balsa.testkit.recipes;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.Balsa;
+import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.backend.Backend;
+import dev.balsa.internal.backend.WatchListener;
+import dev.balsa.internal.locks.LockRecipe;
+import dev.balsa.internal.locks.RecipeContext;
+import dev.balsa.internal.locks.SharedLease;
+import dev.balsa.internal.remote.RemoteBalsa;
+import dev.balsa.internal.requests.KeyLayout;
+import dev.balsa.internal.requests.Requests;
+import dev.balsa.recipes.DistributedLock;
+import dev.balsa.recipes.DistributedReadWriteLock;
+import dev.balsa.recipes.Hold;
+import dev.balsa.recipes.LeaderElection;
+import dev.balsa.testkit.BalsaTest;
+import dev.balsa.testkit.TestCluster;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What a failure of the cluster or of the application leaves behind ends without intervention. */
+@BalsaTest(members = 1)
+@SuppressWarnings("LockNotBeforeTry") // The tests omit calls of unlock on purpose.
+class FailureCleanupTest {
+  private static final RejectedException DENIED =
+      new RejectedException(RejectedException.Reason.PERMISSION_DENIED, "planted");
+
+  private final List<WatchListener> watches = new ArrayList<>();
+  private boolean areWritesDenied;
+  private TestCluster cluster;
+  private Balsa client;
+  private Balsa other;
+
+  @BeforeEach
+  void connect(TestCluster started) {
+    cluster = started;
+    client = cluster.client();
+    other = cluster.member(cluster.leader());
+  }
+
+  private void loseLease() {
+    cluster.isolate(client);
+    cluster.advance(ofSeconds(15));
+    cluster.heal();
+    cluster.advance(ofSeconds(5));
+  }
+
+  @Test
+  void lockCanBeAcquiredAfterGuardSkippedUnlock() {
+    DistributedLock lock = client.lock("l");
+    lock.lock();
+    lock.lock();
+    long lostToken = lock.current().token();
+    loseLease();
+    assertThat(lock.isHeldByCurrentThread()).isFalse();
+
+    lock.lock();
+    assertThat(lock.current().token()).isGreaterThan(lostToken);
+    assertThat(other.lock("l").tryLock()).isFalse();
+    lock.unlock();
+    assertThat(lock.holdCount()).isZero();
+    assertThat(other.lock("l").tryLock()).isTrue();
+  }
+
+  @Test
+  void reenteringReportsUnnoticedLossOnce() {
+    DistributedLock lock = client.lock("l");
+    lock.lock();
+    loseLease();
+    assertThatThrownBy(lock::tryLock).isInstanceOf(LockLostException.class);
+    assertThat(lock.tryLock()).isTrue();
+  }
+
+  @Test
+  void lostReadLockDoesNotMakeWriteLockAnUpgrade() {
+    DistributedReadWriteLock lock = client.readWriteLock("l");
+    lock.readLock().lock();
+    loseLease();
+    assertThat(lock.readLock().isHeldByCurrentThread()).isFalse();
+    assertThat(lock.writeLock().tryLock()).isTrue();
+    assertThat(lock.readLock().holdCount()).isZero();
+  }
+
+  @Test
+  void locksOfEndedThreadAreReleasedButItsHoldsAreNot() {
+    AtomicInteger losses = new AtomicInteger();
+    Hold handedOver =
+        client
+            .async(() -> {
+              client.lock("l").lock();
+              client.lock("l").current().onLost(losses::incrementAndGet);
+              client.readWriteLock("l").readLock().lock();
+              return client.lock("kept").acquire();
+            })
+            .join();
+    client.lock("alive").lock();
+    cluster.advance(ofSeconds(5));
+    assertThat(other.lock("l").tryLock()).isTrue();
+    assertThat(other.readWriteLock("l").writeLock().tryLock()).isTrue();
+    assertThat(losses).hasValue(1);
+    assertThat(handedOver.isHeld()).isTrue();
+    assertThat(client.lock("alive").isHeldByCurrentThread()).isTrue();
+  }
+
+  @Test
+  void keyIsDeletedAfterItsWatchFails() throws Exception {
+    Hold hold = lockWithFaults().acquire();
+    watches.getLast().onFailure(DENIED);
+    assertThat(hold.isHeld()).isFalse();
+    assertThat(other.lock("l").tryAcquire(ofSeconds(5))).isNotNull();
+  }
+
+  @Test
+  void deniedReleaseSucceedsWhenPermissionReturns() throws Exception {
+    Hold hold = lockWithFaults().acquire();
+    areWritesDenied = true;
+    hold.close();
+    cluster.advance(ofSeconds(5));
+    areWritesDenied = false;
+    assertThat(other.lock("l").tryAcquire(ofSeconds(5))).isNotNull();
+  }
+
+  /** Returns the lock "l" on a backend that exposes its watches and can deny writes. */
+  private DistributedLock lockWithFaults() {
+    Backend real = ((RemoteBalsa) client).backend();
+    Object backend =
+        Proxy.newProxyInstance(
+            Backend.class.getClassLoader(),
+            new Class<?>[] {Backend.class},
+            (proxy, method, arguments) -> {
+              if (method.getName().equals("watch")) {
+                watches.add((WatchListener) arguments[2]);
+              }
+              return areWritesDenied && method.getName().equals("write")
+                  ? CompletableFuture.failedFuture(DENIED)
+                  : method.invoke(real, arguments);
+            });
+    Requests requests = new Requests((Backend) backend);
+    var context = new RecipeContext(requests, new SharedLease(requests, null, 10), "client");
+    return new LockRecipe(context, KeyLayout.lock("l"), LockRecipe.Mode.EXCLUSIVE);
+  }
+
+  @Test
+  void soleCandidateRetriesFailedOnLeaderAfterPause() {
+    List<String> calls = new ArrayList<>();
+    LeaderElection election = client.election("e");
+    election.onFollower(token -> calls.add("follows"));
+    election.onLeader(hold -> {
+      calls.add("leads");
+      throw new IllegalStateException("planted");
+    });
+    election.campaign();
+    cluster.advance(ofSeconds(5));
+    assertThat(calls).startsWith("leads", "follows", "leads").hasSizeLessThanOrEqualTo(12);
+  }
+
+  @Test
+  void lossInterruptsOnLeaderSoThatCandidateLeadsAgain() {
+    List<String> calls = new ArrayList<>();
+    LeaderElection election = client.election("e");
+    election.onFollower(token -> calls.add("follows"));
+    election.onLeader(hold -> {
+      calls.add("leads");
+      try {
+        client.latch("never", 1).await(ofMinutes(10));
+      } catch (InterruptedException e) {
+        calls.add("interrupted");
+        Thread.currentThread().interrupt();
+      }
+    });
+    election.campaign();
+    cluster.advance(ofSeconds(2));
+    loseLease();
+    cluster.advance(ofSeconds(10));
+    assertThat(calls).containsExactly("leads", "interrupted", "follows", "leads");
+  }
+
+  @Test
+  void holdOfLeaderLastsThroughOnFollowerAndClosingItEndsTheTerm() throws Exception {
+    List<Boolean> heldInOnFollower = new ArrayList<>();
+    LeaderElection election = client.election("e").campaign();
+    Hold first = election.waitUntilLeader();
+    election.onFollower(token -> heldInOnFollower.add(first.isHeld()));
+    cluster.advance(ofSeconds(1));
+    election.resign();
+    Hold second = election.waitUntilLeader();
+    assertThat(heldInOnFollower).containsExactly(true);
+    assertThat(first.isHeld()).isFalse();
+
+    cluster.advance(ofSeconds(1));
+    second.close();
+    assertThat(election.waitUntilLeader().token()).isGreaterThan(second.token());
+    assertThat(heldInOnFollower).hasSize(2);
+  }
+
+  @Test
+  void timedOutCallTakesNoElementAndLeavesBarrier() {
+    List<CompletableFuture<?>> calls =
+        List.of(
+            client.async(client.queue("q", String.class)::take),
+            client.async(client.barrier("b", 2)::await));
+    cluster.advance(ofSeconds(2));
+    calls.forEach(call -> call.completeExceptionally(new TimeoutException()));
+    cluster.advance(ofSeconds(1));
+    other.queue("q", String.class).put("kept");
+    cluster.advance(ofSeconds(1));
+    assertThat(other.queue("q", String.class).size()).isOne();
+    assertThat(other.barrier("b", 2).waiting()).isZero();
+  }
+
+  @Test
+  void resultsOfCanceledCallAreClosed() {
+    List<Object> heard = new ArrayList<>();
+    CompletableFuture<List<AutoCloseable>> call =
+        client.async(() -> {
+          client.latch("canceled", 1).await();
+          return List.of(
+              client.lock("l").acquire(),
+              client.map("m", String.class).listen(heard::add),
+              client.election("e").campaign());
+        });
+    cluster.advance(ofSeconds(2));
+    call.cancel(false);
+    other.latch("canceled", 1).countDown();
+    cluster.advance(ofSeconds(2));
+    other.map("m", String.class).put("k", "v");
+    cluster.advance(ofSeconds(1));
+    assertThat(other.lock("l").tryLock()).isTrue();
+    assertThat(other.election("e").leader()).isEmpty();
+    assertThat(heard).isEmpty();
+  }
+
+  @Test
+  void resizedSemaphoreOpensWithOldAndNewNumber() {
+    client.semaphore("s", 3);
+    other.semaphore("s", 5).resize(5);
+    assertThat(client.semaphore("s", 3).permits()).isEqualTo(5);
+  }
+
+  @Test
+  void namesWithLeadingSlashDoNotNest() throws Exception {
+    client.lock("/a/b").acquire();
+    assertThat(other.lock("/a").tryLock()).isTrue();
+  }
+}
