@@ -115,7 +115,12 @@ final class RecipesTest {
     for (Method layout : KeyLayout.class.getMethods()) {
       if (layout.getReturnType() == Bytes.class
           && List.of(layout.getParameterTypes()).equals(List.of(String.class))) {
-        String name = layout.getName().equals("readWriteLock") ? "read" : NAME;
+        String name =
+            switch (layout.getName()) {
+              case "readWriteLock" -> "read";
+              case "etcdRecipe" -> "/of/etcd";
+              default -> NAME;
+            };
         String prefix = ((Bytes) layout.invoke(null, name)).utf8();
         assertThat(keys).as(layout.getName()).anyMatch(key -> key.startsWith(prefix));
       }
