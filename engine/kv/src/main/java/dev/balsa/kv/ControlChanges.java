@@ -53,6 +53,15 @@ final class ControlChanges {
   /** The store holds one lease for this many bytes of the memory quota. */
   private static final int MEMORY_QUOTA_BYTES_PER_LEASE = 1024;
 
+  /** Timers leave a limit of leases divided by this value to other leases, such as of locks. */
+  private static final int RESERVED_LEASES_DIVISOR = 4;
+
+  /** The number of timers that a tick examines for missing keys. */
+  private static final int EXAMINED_TIMERS_PER_TICK = 32;
+
+  /** The time after its grant during which a timer may wait for its first key. */
+  private static final long TIMER_GRACE_MILLIS = 60_000;
+
   private final StoreView before;
   private final Draft draft;
 
@@ -156,15 +165,19 @@ final class ControlChanges {
         Math.min(
             quotaBytes / USER_LEASES_DIVISOR / Leases.LEASE_BYTES,
             leasesMax / USER_LEASE_COUNT_DIVISOR);
-    if (owner != 0 && leases().count(owner) >= userLeasesMax) {
+    if (owner != 0 && leases().count(owner) >= limitFor(id, userLeasesMax)) {
       throw new KvException(KvError.TOO_MANY_LEASES);
     }
-    if (leases().size() >= leasesMax) {
+    if (leases().size() >= limitFor(id, leasesMax)) {
       throw new KvException(KvError.LEASES_FULL);
     }
     long ttlSeconds = Math.max(1, request.ttlSeconds());
     start(id, ttlSeconds, owner);
     return new LeaseGrantResponse(draft.revision(), id, ttlSeconds);
+  }
+
+  private static long limitFor(long id, long leasesMax) {
+    return leasesMax - (LeaseGrantRequest.isTimer(id) ? leasesMax / RESERVED_LEASES_DIVISOR : 0);
   }
 
   /**
@@ -174,7 +187,7 @@ final class ControlChanges {
   private long unusedId() {
     long seed = ContentHash.add(before.stateHash(), before.appliedIndex());
     long id = 0;
-    while (id == 0 || leases().get(id) != null) {
+    while (id == 0 || LeaseGrantRequest.isTimer(id) || leases().get(id) != null) {
       id = ContentHash.mixed(seed++) >>> 1;
     }
     return id;
@@ -229,7 +242,28 @@ final class ControlChanges {
       keys += Math.max(1, end(due));
       expired.add(due.id());
     }
+    endUnusedTimers(now, expired);
     return new TickResponse(draft.revision(), expired);
+  }
+
+  /**
+   * Ends the timers without keys in a sample that changes with the time. A write that removes the
+   * last key cannot do this, because writers share a timer and usually attach the next key soon.
+   */
+  private void endUnusedTimers(long nowMillis, List<Long> ended) {
+    long from = ContentHash.mixed(nowMillis);
+    for (int i = Math.min(EXAMINED_TIMERS_PER_TICK, leases().size()); i > 0; i--) {
+      Lease timer = leases().timerFrom(LeaseGrantRequest.timerId(from));
+      if (timer == null) {
+        return;
+      }
+      if (leases().keyCount(timer.id()) == 0
+          && nowMillis - timer.renewedMillis() >= TIMER_GRACE_MILLIS) {
+        end(timer);
+        ended.add(timer.id());
+      }
+      from = timer.id() + 1;
+    }
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.balsa.kv.codec.SnapshotOutput;
 import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.tree.ImmutableTreeMap;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -139,6 +140,15 @@ public final class Leases {
   @Nullable Lease due(long logTimeMillis) {
     Lease next = byExpiry.first();
     return next != null && next.expiryMillis() <= logTimeMillis ? next : null;
+  }
+
+  /** Returns the first timer at or after a timer's ID, wrapping around, or null if none exists. */
+  @Nullable Lease timerFrom(long id) {
+    Long found = byId.ceilingKey(id);
+    if (found == null || !LeaseGrantRequest.isTimer(found)) {
+      found = byId.ceilingKey(LeaseGrantRequest.TIMER_ID_MIN);
+    }
+    return found != null && LeaseGrantRequest.isTimer(found) ? get(found) : null;
   }
 
   public long nextExpiryMillis() {

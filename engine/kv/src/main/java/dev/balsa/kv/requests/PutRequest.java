@@ -26,6 +26,11 @@ public record PutRequest(
     return new PutRequest(key, value, lease, true, ignoreValue, ignoreLease);
   }
 
+  /** Returns a copy that keeps the lease of the key, which must exist. */
+  public PutRequest keepingLease() {
+    return new PutRequest(key, value, 0, prevKv, ignoreValue, true);
+  }
+
   /** Returns a copy that attaches the key to the given lease, or to none if it is 0. */
   public PutRequest withLease(long newLease) {
     return new PutRequest(key, value, newLease, prevKv, ignoreValue, ignoreLease);

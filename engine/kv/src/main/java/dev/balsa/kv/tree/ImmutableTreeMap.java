@@ -62,6 +62,21 @@ public final class ImmutableTreeMap<K extends Comparable<? super K>, V> {
     return root == null ? null : least(root).value;
   }
 
+  /** Returns the lowest key that is at least the given one, or null if there is none. */
+  public @Nullable K ceilingKey(K key) {
+    K found = null;
+    Node<K, V> node = root;
+    while (node != null) {
+      if (key.compareTo(node.key) <= 0) {
+        found = node.key;
+        node = node.left;
+      } else {
+        node = node.right;
+      }
+    }
+    return found;
+  }
+
   /** Returns a map in which the key has the given value. */
   public ImmutableTreeMap<K, V> with(K key, V value) {
     return new ImmutableTreeMap<>(put(root, key, value), get(key) == null ? size + 1 : size);

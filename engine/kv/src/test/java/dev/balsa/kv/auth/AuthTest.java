@@ -246,6 +246,18 @@ final class AuthTest {
   }
 
   @Test
+  void timersLeaveLeasesToTheirUser() {
+    limits = limits.withStoreBytes(8 * 8 * 256);
+    Caller ann = login("ann", "t");
+    for (int id = 1; id <= 6; id++) {
+      assertNull(submit(ann, new LeaseGrantRequest(LeaseGrantRequest.timerId(id), 10)));
+    }
+    var seventh = new LeaseGrantRequest(LeaseGrantRequest.timerId(7), 10);
+    assertEquals(KvError.TOO_MANY_LEASES, submit(ann, seventh));
+    assertNull(submit(ann, new LeaseGrantRequest(7, 10)));
+  }
+
+  @Test
   void usersAndRolesHaveLimits() {
     assertEquals(
         KvError.TOO_LARGE,
