@@ -92,7 +92,7 @@ class StructuresTest {
       for (int i = 0; i < 10; i++) {
         updates.add(
             balsa.async(() ->
-                counter.update(n -> {
+                counter.compute(n -> {
                   calls.incrementAndGet();
                   return n == null ? 1 : n + 1;
                 })));
@@ -101,8 +101,8 @@ class StructuresTest {
     CompletableFuture.allOf(updates.toArray(CompletableFuture[]::new)).get();
     assertThat(members.get(1).value("counter", Integer.class).get()).isEqualTo(30);
     assertThat(calls).hasValueGreaterThanOrEqualTo(30);
-    assertThat(members.get(1).value("counter", Integer.class).update(n -> null)).isNull();
-    assertThat(members.get(2).value("counter", Integer.class).update(n -> n)).isNull();
+    assertThat(members.get(1).value("counter", Integer.class).compute(n -> null)).isNull();
+    assertThat(members.get(2).value("counter", Integer.class).compute(n -> n)).isNull();
   }
 
   @Test
@@ -110,7 +110,7 @@ class StructuresTest {
     DistributedValue<Integer> value = members.get(1).value("throws", Integer.class);
     value.set(1);
     assertThatThrownBy(() ->
-            value.update(n -> {
+            value.compute(n -> {
               throw new ArithmeticException("no");
             }))
         .isInstanceOf(ArithmeticException.class);

@@ -41,9 +41,9 @@ public interface Delivery<T> extends Hold {
    * Ends this delivery and hides the element from all consumers for a time. The element keeps its
    * position, and later elements are delivered meanwhile. The delay outlasts this process.
    *
-   * @param delay the minimum delay, which is rounded up to whole seconds; zero is the same as
-   *     {@link #close}
-   * @throws IllegalArgumentException if the delay is negative or longer than 285 years
+   * @param delay the minimum delay, which is normally exceeded by up to 2 seconds plus 1%; zero is
+   *     the same as {@link #close}
+   * @throws IllegalArgumentException if the delay is negative or longer than 100 years
    * @throws LockLostException if the delivery has ended
    * @throws RequestFailedException if a request fails; the delivery ends, and the element may be
    *     delivered again without a delay

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * }
  *
  * <p>Each entry is stored under its own key, so size limits apply to entries, and writes to
- * different entries never conflict. Entries are sorted by their encoded keys.
+ * different entries never conflict. Entries are sorted by their encoded keys. Keys and expected
+ * values are compared by their encoding, not by {@code equals}.
  *
  * <p>Instances are thread-safe. The {@linkplain dev.balsa.recipes package documentation} describes
  * consistency, null arguments and exceptions.
@@ -65,8 +66,9 @@ public interface DistributedMap<K, V> {
 
   /**
    * Sets the value of a key for a limited time. The cluster removes the entry no earlier than the
-   * time to live after this call began, and normally up to 2 seconds later. Time without a leader
-   * does not count. Any later write of the key replaces the time to live.
+   * time to live after this call began, and normally up to 2 seconds plus 1% later. Time without a
+   * leader does not count. {@link #compute(Object, UnaryOperator)} keeps the time to live, and any
+   * other write of the key replaces or removes it.
    *
    * @param key the key
    * @param value the value
@@ -132,7 +134,7 @@ public interface DistributedMap<K, V> {
   @Nullable V replace(K key, V value);
 
   /**
-   * Atomically sets the value of a key if it equals the expected value.
+   * Atomically sets the value of a key if it has the expected value.
    *
    * @param key the key
    * @param expected the expected value
@@ -154,15 +156,28 @@ public interface DistributedMap<K, V> {
   boolean compareAndSet(K key, @Nullable V expected, V update);
 
   /**
-   * Atomically replaces the value of a key with the result of a function.
+   * Atomically replaces the value of a key with the result of a function. The entry keeps its time
+   * to live, if it has one.
    *
    * @param key the key
-   * @param function receives the current value or null, and returns the new value or null to remove
-   *     it. It runs again after a conflict, so it must have no side effects. If it throws, nothing
-   *     changes and the caller gets the exception
+   * @param function receives a copy of the current value or null, and returns the new value or null
+   *     to remove it. It runs again after a conflict, so it must have no other side effects than
+   *     modifying that copy. If it throws, nothing changes and the caller gets the exception
    * @return the new value, or null if there is none
    */
   @Nullable V compute(K key, UnaryOperator<@Nullable V> function);
+
+  /**
+   * Atomically replaces the value of a key with the result of a function, and sets its time to
+   * live. The entry expires as specified by {@link #put(Object, Object, Duration)}.
+   *
+   * @param key the key
+   * @param function as in {@link #compute(Object, UnaryOperator)}
+   * @param timeToLive the minimum lifetime of the entry; positive and at most 100 years
+   * @return the new value, or null if there is none
+   * @throws IllegalArgumentException if the time to live is out of range
+   */
+  @Nullable V compute(K key, UnaryOperator<@Nullable V> function, Duration timeToLive);
 
   /**
    * Removes a key.
@@ -173,7 +188,7 @@ public interface DistributedMap<K, V> {
   boolean remove(K key);
 
   /**
-   * Atomically removes a key if its value equals the expected value.
+   * Atomically removes a key if it has the expected value.
    *
    * @param key the key
    * @param expected the expected value
@@ -286,6 +301,10 @@ public interface DistributedMap<K, V> {
    * of this map. It does not permit null keys or values. Operations on one key, {@code size} and
    * {@code clear} are atomic; other bulk operations are not. Iterators are weakly consistent, read
    * in pages and support removal.
+   *
+   * <p>{@code compute}, {@code computeIfPresent}, {@code merge} and {@code replaceAll} behave like
+   * {@link #compute(Object, UnaryOperator)}. Where the JDK compares values with {@code equals}, so
+   * does the view. Because it returns copies, it also matches an object with the same encoding.
    *
    * @return the view
    */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * {@snippet :
  * DistributedValue<Integer> limit = balsa.value("limit", Integer.class);
  * limit.set(100);
- * limit.update(current -> current == null ? 100 : current * 2);
+ * limit.compute(current -> current == null ? 100 : current * 2);
  * }
  *
  * <p>Instances are thread-safe. The {@linkplain dev.balsa.recipes package documentation} describes
@@ -52,7 +52,8 @@ public interface DistributedValue<T> {
   CompletableFuture<@Nullable Void> setAsync(T value);
 
   /**
-   * Atomically sets the value if it equals the expected value.
+   * Atomically sets the value if it is the expected value. Values are compared by their encoding,
+   * not by {@code equals}.
    *
    * @param expected the expected value, or null to expect none
    * @param update the new value
@@ -63,12 +64,22 @@ public interface DistributedValue<T> {
   /**
    * Atomically replaces the value with the result of a function.
    *
-   * @param function receives the current value or null, and returns the new value or null to remove
-   *     it. It runs again after a conflict, so it must have no side effects. If it throws, nothing
-   *     changes and the caller gets the exception
+   * @param function receives a copy of the current value or null, and returns the new value or null
+   *     to remove it. It runs again after a conflict, so it must have no other side effects than
+   *     modifying that copy. If it throws, nothing changes and the caller gets the exception
    * @return the new value, or null if there is none
    */
-  @Nullable T update(UnaryOperator<@Nullable T> function);
+  @Nullable T compute(UnaryOperator<@Nullable T> function);
+
+  /**
+   * Calls {@link #compute}, which new code should use instead.
+   *
+   * @param function the function
+   * @return the new value, or null if there is none
+   */
+  default @Nullable T update(UnaryOperator<@Nullable T> function) {
+    return compute(function);
+  }
 
   /**
    * Deletes the value.

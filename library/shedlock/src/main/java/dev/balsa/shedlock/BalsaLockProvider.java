@@ -44,8 +44,8 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  *
  * <p>A lock is an entry of the map {@code shedlock}. The holder removes it when {@code
  * lockAtMostFor} or, after an unlock, {@code lockAtLeastFor} has elapsed. If the holder has stopped
- * or is disconnected, the entry's TTL removes it, normally up to 2 s later. The clocks of different
- * machines are never compared, so they need not be synchronized.
+ * or is disconnected, the entry's TTL removes it, normally up to 2 s plus 1% later. The clocks of
+ * different machines are never compared, so they need not be synchronized.
  *
  * <p>Locking, extending and unlocking ignore interrupts and preserve the interrupt status. They
  * throw {@link RequestFailedException} if the cluster does not respond; ShedLock then does not run

@@ -59,7 +59,14 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ContractSuite
-    implements DataContract, MapContract, TransactionContract, LockContract, CallContract {
+    implements DataContract,
+        MapContract,
+        UpdateContract,
+        UnusualValuesContract,
+        JdkOracleContract,
+        TransactionContract,
+        LockContract,
+        CallContract {
   static final TestConfiguration CONFIGURATION = TestConfiguration.CURRENT;
   static final String PASSWORD = "secret";
 

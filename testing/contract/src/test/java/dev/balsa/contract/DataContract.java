@@ -31,7 +31,7 @@ interface DataContract extends Deployment {
     assertThat(value.compareAndSet(null, tea)).isTrue();
     assertThat(other.compareAndSet(null, List.of())).isFalse();
     assertThat(other.getAsync().join()).isEqualTo(tea);
-    assertThat(other.update(_ -> List.of())).isEmpty();
+    assertThat(other.compute(_ -> List.of())).isEmpty();
     Await.until("the local copy is current", () -> List.of().equals(value.local().value()));
     assertThat(value.delete()).isTrue();
     assertThat(other.deleteAsync().join()).isFalse();

@@ -21,6 +21,6 @@ class OrderNumbersTest {
 
   private static int nextOrder(Balsa balsa) {
     DistributedValue<Integer> last = balsa.value("last-order", Integer.class);
-    return last.update(number -> number == null ? 1 : number + 1);
+    return last.compute(number -> number == null ? 1 : number + 1);
   }
 }

@@ -28,7 +28,7 @@ class TestClusterTest {
     int second = cluster.leader();
     assertThat(second).isNotEqualTo(first);
     DistributedValue<Integer> same = cluster.member(second).value("count", Integer.class);
-    assertThat(same.update(value -> value + 1)).isEqualTo(42);
+    assertThat(same.compute(value -> value + 1)).isEqualTo(42);
     assertThat(cluster.elapsed()).isLessThan(Duration.ofSeconds(20));
   }
 
@@ -93,7 +93,7 @@ class TestClusterTest {
         done.add(
             executor.submit(() -> {
               for (int i = 0; i < 10; i++) {
-                count.update(value -> value == null ? 1 : value + 1);
+                count.compute(value -> value == null ? 1 : value + 1);
               }
             }));
       }

@@ -50,8 +50,7 @@ public final class CounterRecipe implements DistributedCounter {
 
   @Override
   public boolean compareAndSet(long expected, long update) {
-    return handle.compareAndSet(expected, update)
-        || (expected == 0 && handle.compareAndSet(null, update));
+    return handle.replaceIf(value -> (value == null ? 0 : value) == expected, update);
   }
 
   @Override

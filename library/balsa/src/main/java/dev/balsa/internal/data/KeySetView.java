@@ -1,6 +1,7 @@
 package dev.balsa.internal.data;
 
 import java.util.AbstractSet;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.Spliterator;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,16 @@ final class KeySetView<K, V> extends AbstractSet<K> {
   public boolean remove(@Nullable Object candidate) {
     K key = MapView.asKey(map, candidate);
     return key != null && map.remove(key);
+  }
+
+  @Override
+  public boolean removeAll(Collection<?> candidates) {
+    // The inherited method would compare by equals or by bytes, depending on the sizes.
+    boolean isChanged = false;
+    for (Object candidate : candidates) {
+      isChanged |= candidate != null && remove(candidate);
+    }
+    return isChanged;
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.backend.Replica;
+import dev.balsa.internal.requests.ExpiryLeases;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.PendingResult;
@@ -148,7 +149,12 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
 
   @Override
   public @Nullable V compute(K key, UnaryOperator<@Nullable V> function) {
-    return entry(key).update(function);
+    return entry(key).compute(function, null);
+  }
+
+  @Override
+  public @Nullable V compute(K key, UnaryOperator<@Nullable V> function, Duration timeToLive) {
+    return entry(key).compute(function, ExpiryLeases.checked(timeToLive));
   }
 
   @Override
@@ -297,7 +303,7 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
 
   @Override
   public ConcurrentMap<K, V> asMap() {
-    return new MapView<>(this);
+    return new MapView<>(this, values);
   }
 
   @Override

@@ -1,6 +1,9 @@
 package dev.balsa.internal.data;
 
+import dev.balsa.codec.Codec;
+import dev.balsa.core.Bytes;
 import dev.balsa.exception.CodecException;
+import dev.balsa.internal.requests.KeyHandle;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
@@ -10,14 +13,21 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Adapts a distributed map to {@link ConcurrentMap}. */
+/**
+ * Adapts a distributed map to {@link ConcurrentMap}. The inherited updates are atomic only if
+ * {@code equals} detects every change, so this class replaces them.
+ */
 final class MapView<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, V> {
   private final MapRecipe<K, V> map;
+  private final Codec<V> codec;
 
-  MapView(MapRecipe<K, V> map) {
+  MapView(MapRecipe<K, V> map, Codec<V> codec) {
     this.map = map;
+    this.codec = codec;
   }
 
   /** Returns an argument as a key of the map, or null if the map cannot contain it. */
@@ -41,6 +51,12 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, 
   public boolean containsKey(@Nullable Object candidate) {
     K key = asKey(map, candidate);
     return key != null && map.containsKey(key);
+  }
+
+  @Override
+  public boolean containsValue(@Nullable Object candidate) {
+    Objects.requireNonNull(candidate);
+    return values().stream().anyMatch(value -> KeyHandle.matches(codec, candidate, value));
   }
 
   @Override
@@ -68,17 +84,62 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, 
   @Override
   public boolean remove(@Nullable Object candidate, @Nullable Object value) {
     K key = asKey(map, candidate);
-    return key != null && value != null && map.entry(key).deleteIfEqual(value);
+    return key != null && value != null && replaceMatching(key, value, null);
   }
 
   @Override
   public boolean replace(K key, V expected, V update) {
-    return map.replace(key, expected, update);
+    return replaceMatching(key, Objects.requireNonNull(expected), Objects.requireNonNull(update));
+  }
+
+  private boolean replaceMatching(K key, Object expected, @Nullable V update) {
+    return map.entry(key).replaceIf(value -> KeyHandle.matches(codec, expected, value), update);
   }
 
   @Override
   public @Nullable V replace(K key, V value) {
     return map.replace(key, value);
+  }
+
+  @Override
+  public @Nullable V compute(
+      K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
+    Objects.requireNonNull(function);
+    return map.compute(key, old -> function.apply(key, old));
+  }
+
+  @Override
+  public @Nullable V computeIfPresent(
+      K key, BiFunction<? super K, ? super V, ? extends @Nullable V> function) {
+    Objects.requireNonNull(function);
+    return map.compute(key, old -> old == null ? null : function.apply(key, old));
+  }
+
+  @Override
+  public @Nullable V merge(
+      K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
+    Objects.requireNonNull(function);
+    // Each attempt gets a copy, because the function may modify its arguments.
+    Bytes added = KeyHandle.encode(codec, value);
+    return map.compute(
+        key, old -> old == null ? value : function.apply(old, codec.decode(added.toArray())));
+  }
+
+  @Override
+  public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
+    Objects.requireNonNull(function);
+    for (K key : keySet()) {
+      computeIfPresent(key, (same, old) -> Objects.requireNonNull(function.apply(key, old)));
+    }
+  }
+
+  /** Removes the entries that pass a test, unless their values have changed since. */
+  private boolean removeEntries(Predicate<? super Entry<K, V>> filter) {
+    boolean isChanged = false;
+    for (Entry<K, V> entry : entrySet()) {
+      isChanged |= filter.test(entry) && map.remove(entry.getKey(), entry.getValue());
+    }
+    return isChanged;
   }
 
   @Override
@@ -113,6 +174,35 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, 
     }
 
     @Override
+    public boolean contains(@Nullable Object candidate) {
+      return containsValue(candidate);
+    }
+
+    @Override
+    public boolean remove(@Nullable Object candidate) {
+      return candidate != null
+          && entrySet().stream()
+              .filter(entry -> KeyHandle.matches(codec, candidate, entry.getValue()))
+              .anyMatch(entry -> replaceMatching(entry.getKey(), candidate, null));
+    }
+
+    @Override
+    public boolean removeIf(Predicate<? super V> filter) {
+      Objects.requireNonNull(filter);
+      return removeEntries(entry -> filter.test(entry.getValue()));
+    }
+
+    @Override
+    public boolean removeAll(Collection<?> values) {
+      return removeIf(values::contains);
+    }
+
+    @Override
+    public boolean retainAll(Collection<?> values) {
+      return removeIf(Predicate.not(values::contains));
+    }
+
+    @Override
     public int size() {
       return MapView.this.size();
     }
@@ -139,7 +229,7 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, 
       return candidate instanceof Entry<?, ?> entry
           && entry.getKey() != null
           && entry.getValue() != null
-          && entry.getValue().equals(get(entry.getKey()));
+          && KeyHandle.matches(codec, entry.getValue(), get(entry.getKey()));
     }
 
     @Override
@@ -147,6 +237,21 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, 
       return candidate instanceof Entry<?, ?> entry
           && entry.getKey() != null
           && MapView.this.remove(entry.getKey(), entry.getValue());
+    }
+
+    @Override
+    public boolean removeIf(Predicate<? super Entry<K, V>> filter) {
+      return removeEntries(Objects.requireNonNull(filter));
+    }
+
+    @Override
+    public boolean removeAll(Collection<?> entries) {
+      return removeIf(entries::contains);
+    }
+
+    @Override
+    public boolean retainAll(Collection<?> entries) {
+      return removeIf(Predicate.not(entries::contains));
     }
 
     @Override

@@ -53,8 +53,8 @@ public final class ValueRecipe<T> implements DistributedValue<T> {
   }
 
   @Override
-  public @Nullable T update(UnaryOperator<@Nullable T> function) {
-    return handle.update(function);
+  public @Nullable T compute(UnaryOperator<@Nullable T> function) {
+    return handle.compute(function, null);
   }
 
   @Override

@@ -4,25 +4,26 @@ import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.LockLostException;
 import dev.balsa.exception.RequestFailedException;
+import dev.balsa.internal.requests.ExpiryLeases;
 import dev.balsa.internal.requests.KeyHandle;
+import dev.balsa.internal.requests.PendingResult;
 import dev.balsa.internal.requests.StoreRequests;
 import dev.balsa.internal.requests.TransactionRequests;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TxnRequest;
-import dev.balsa.kv.responses.LeaseGrantResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.recipes.Delivery;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 
 /** A queue element, and the key that marks it as delivered to this instance. */
 public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
@@ -75,10 +76,8 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
 
   @Override
   public void redeliverAfter(Duration delay) {
-    if (delay.isNegative() || delay.getSeconds() >= LeaseGrantRequest.TTL_SECONDS_MAX) {
-      throw new IllegalArgumentException(
-          "delay must be between 0 and %d s: %s"
-              .formatted(LeaseGrantRequest.TTL_SECONDS_MAX, delay));
+    if (!delay.isZero()) {
+      ExpiryLeases.checked(delay);
     }
     requireHeld();
     if (delay.isZero()) {
@@ -86,15 +85,14 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
       return;
     }
     // The marker moves to a lease that is never renewed, and is deleted when it expires.
-    long timer = context.threads().randomId();
-    long seconds = delay.getSeconds() + (delay.getNano() > 0 ? 1 : 0);
-    var move = ifExists(PutRequest.of(key(), Bytes.utf8("delayed")).withLease(timer));
+    PutRequest marker = PutRequest.of(key(), Bytes.utf8("delayed"));
+    Function<PendingResult<?, Long>, Boolean> move =
+        timer ->
+            ifExists(marker.withLease(timer.awaitUninterruptibly()))
+                .awaitUninterruptibly()
+                .succeeded();
     try {
-      context
-          .requests()
-          .write(new LeaseGrantRequest(timer, seconds), LeaseGrantResponse.class)
-          .awaitUninterruptibly();
-      if (!closeBy(() -> move.awaitUninterruptibly().succeeded())) {
+      if (!closeBy(() -> context.requests().expiryLeases().use(delay, move))) {
         throw rejected();
       }
     } catch (RequestFailedException failure) {

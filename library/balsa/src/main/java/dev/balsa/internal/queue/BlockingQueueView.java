@@ -131,10 +131,16 @@ final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQue
   }
 
   @Override
+  public boolean contains(@Nullable Object element) {
+    return element != null && stream().anyMatch(each -> KeyHandle.matches(codec, element, each));
+  }
+
+  @Override
   public boolean remove(@Nullable Object element) {
     return element != null
         && available(0).stream()
-            .anyMatch(pair -> element.equals(KeyHandle.decode(codec, pair)) && delete(pair));
+            .filter(pair -> KeyHandle.matches(codec, element, KeyHandle.decode(codec, pair)))
+            .anyMatch(this::delete);
   }
 
   @Override

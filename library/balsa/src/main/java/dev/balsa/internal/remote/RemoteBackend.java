@@ -16,6 +16,7 @@ import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
@@ -267,7 +268,9 @@ public final class RemoteBackend implements Backend {
             connection
                 .attemptRenewal((to, millis) -> to.renewLease(lease, millis))
                 .thenCompose(ttlSeconds ->
-                    ttlSeconds <= 0 || writes.peek() instanceof SessionWrites
+                    ttlSeconds <= 0
+                            || LeaseGrantRequest.isTimer(lease)
+                            || writes.peek() instanceof SessionWrites
                         ? CompletableFuture.completedFuture(Math.max(0, ttlSeconds))
                         : confirm(lease).thenApply(exists -> exists ? ttlSeconds : 0L)),
             result::complete,
@@ -277,7 +280,8 @@ public final class RemoteBackend implements Backend {
 
   /**
    * Asks a quorum whether a lease exists. An etcd leader renews a lease without a quorum, so it
-   * does so even after it has been deposed.
+   * does so even after it has been deposed. A timer needs no confirmation, because no hold depends
+   * on it.
    */
   private CompletableFuture<Boolean> confirm(long lease) {
     Bytes key = ownKey(Long.toHexString(lease));

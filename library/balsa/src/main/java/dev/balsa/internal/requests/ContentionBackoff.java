@@ -1,14 +1,12 @@
 package dev.balsa.internal.requests;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.threads.ApplicationThreads;
-import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.requests.PutRequest;
-import dev.balsa.kv.requests.RequestOp;
-import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseRevokeRequest;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,11 +17,15 @@ public final class ContentionBackoff {
   /*
    * Members have the lowest latency to the log. If their threads retried immediately after each
    * success, all other processes would lose every round and time out. So the winner backs off, not
-   * the loser. A call that loses touches the key: it rewrites the same value. The last writer then
-   * finds another version than it expects, and after its next success it pauses for a random time:
-   * up to four times the duration of its attempt, and less if it has lost rounds itself. Each time
-   * it finds only touches, no other process has won during its pause, so it doubles the pause. The threads of
-   * a process take turns, so that they pause together.
+   * the loser. A call that finds the key contended pauses its process for a random time after it has
+   * succeeded: up to four times the duration of its attempt, and less if it has lost rounds itself.
+   * The threads of a process take turns, so that they pause together.
+   *
+   * The key does not show that a caller keeps losing. Such a call therefore grants a signal: a short
+   * lease whose ID depends on the key. Unlike a write, a lease needs no permission, reaches no
+   * listener and removes itself. A process that keeps writing a key looks for the signal after each
+   * success under contention, and otherwise from time to time. Each time it finds it, it doubles
+   * the pause.
    *
    * Losers learn of their loss together, and the one nearest to the leader would win each retry. So
    * a call yields briefly after its first losses, and one that has lost more often goes first.
@@ -45,20 +47,31 @@ public final class ContentionBackoff {
 
   private static final int YIELD_DIVISOR = 3;
 
-  /** A larger value is compared by revision, so that the request does not carry two values. */
-  private static final int COMPARED_BYTES_MAX = 16 << 10;
+  /**
+   * A process that sees no contention looks for a signal after this many attempts and this time.
+   */
+  private static final int CHECK_ATTEMPTS = 8;
 
+  private static final long CHECK_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** The number of losses from which a call signals. */
+  private static final int SIGNAL_LOSSES = 4;
+
+  private static final int SIGNAL_SECONDS = 1;
+
+  private final Backend backend;
   private final ApplicationThreads threads;
   private final Slot[] slots = new Slot[SLOTS];
 
   /**
    * The last successful write of this process in a slot.
    *
-   * @param version the version of the key, unless it was touched
+   * @param version the version that it gave the key
    * @param pauseNanos the limit of the last pause
    * @param untilNanos the time until which this process leaves the key to others
+   * @param checkNanos the time from which it looks for a signal again
    */
-  private record Win(Bytes key, long version, int valueHash, long pauseNanos, long untilNanos) {}
+  private record Win(Bytes key, long version, long pauseNanos, long untilNanos, long checkNanos) {}
 
   private static final class Slot {
     private final ArrayDeque<CompletableFuture<Slot>> waiting = new ArrayDeque<>();
@@ -92,21 +105,28 @@ public final class ContentionBackoff {
     }
   }
 
-  public ContentionBackoff(ApplicationThreads threads) {
-    this.threads = threads;
+  public ContentionBackoff(Backend backend) {
+    this.backend = backend;
+    this.threads = backend.threads();
     for (int i = 0; i < SLOTS; i++) {
       slots[i] = new Slot();
     }
   }
 
-  /**
-   * Returns the condition that a key still has the value of a pair. It ignores touches if it can.
-   * That is safe for a write that depends only on the value.
-   */
-  static Compare sameValue(KeyValue pair) {
-    return pair.valueLength() > COMPARED_BYTES_MAX
-        ? Compare.unchanged(pair.key(), pair.modRevision())
-        : Compare.ofValue(pair.key(), Compare.Relation.EQUAL, pair.value());
+  private static long signalId(Bytes key) {
+    return LeaseGrantRequest.timerId(Integer.toUnsignedLong(key.hashCode()));
+  }
+
+  /** Removes the signal of a key, and returns whether there was one. Ignores failures. */
+  private boolean takeSignal(Bytes key) {
+    // Only a renewal can look for a lease without being rejected.
+    CompletableFuture<Boolean> found =
+        backend.renew(signalId(key)).handle((seconds, failure) -> failure == null && seconds > 0);
+    if (!await(found, WAIT_NANOS_MAX) || !found.getNow(false)) {
+      return false;
+    }
+    var unused = backend.writeIdempotent(new LeaseRevokeRequest(signalId(key)));
+    return true;
   }
 
   private Slot slot(Bytes key) {
@@ -167,20 +187,17 @@ public final class ContentionBackoff {
       this.held = held;
     }
 
-    /** Returns the operations to run if the next attempt fails, which may touch the key. */
-    List<RequestOp> onConflict(@Nullable KeyValue pair, Bytes key) {
-      // Repeated touches would make all comparisons by revision fail.
-      if (losses > 0 && pair != null && pair.valueLength() > COMPARED_BYTES_MAX) {
-        return List.of();
+    /**
+     * Records that an attempt has failed, and may wait before the next one.
+     *
+     * @param key the key whose writers should pause, if it is known
+     */
+    void lost(@Nullable Bytes key) {
+      losses++;
+      if (key != null && losses >= SIGNAL_LOSSES) {
+        var unused = backend.writeIdempotent(new LeaseGrantRequest(signalId(key), SIGNAL_SECONDS));
       }
-      Compare exists = Compare.of(key, Compare.Target.VERSION, Compare.Relation.GREATER, 0);
-      PutRequest touch = new PutRequest(key, Bytes.EMPTY, 0, false, true, true);
-      return List.of(new TxnRequest(List.of(exists), List.of(touch), List.of()));
-    }
-
-    /** Records that an attempt has failed, and may wait before the next one. */
-    void lost() {
-      if (++losses <= YIELDING_LOSSES) {
+      if (losses <= YIELDING_LOSSES) {
         long yieldNanos = (threads.nanos() - attemptNanos) / YIELD_DIVISOR;
         await(new CompletableFuture<>(), Math.min(yieldNanos, PAUSE_NANOS_MAX));
       }
@@ -188,25 +205,34 @@ public final class ContentionBackoff {
     }
 
     /** Records that an attempt has replaced a pair, or created the key. */
-    void won(@Nullable KeyValue replaced, PutRequest put) {
+    void won(Bytes key, @Nullable KeyValue replaced) {
       long nowNanos = threads.nanos();
-      Win last = lastWin(put.key());
-      long pauseNanos = last == null ? 0 : last.pauseNanos();
-      long sleepNanos = 0;
+      long tookNanos = nowNanos - attemptNanos;
       long version = replaced == null ? 0 : replaced.version();
-      if (losses > 0 || (last != null && version > 0 && version != last.version())) {
-        boolean isOnlyTouched =
-            last != null && replaced != null && replaced.value().hashCode() == last.valueHash();
-        long baseNanos = 4 * (nowNanos - attemptNanos) / (1 + losses);
-        pauseNanos = Math.max(baseNanos, isOnlyTouched ? 2 * pauseNanos : 0);
+      Win last = lastWin(key);
+      boolean isOvertaken =
+          losses > 0 || (last != null && version > 0 && version != last.version());
+      long pauseNanos = last == null ? 0 : last.pauseNanos();
+      long checkNanos = nowNanos + Math.max(CHECK_NANOS_MIN, CHECK_ATTEMPTS * tookNanos);
+      boolean isSignaled = false;
+      // A longer gap between its writes already leaves others more time than a pause.
+      if (last != null && attemptNanos - last.untilNanos() < PAUSE_NANOS_MAX) {
+        if (isOvertaken || nowNanos - last.checkNanos() >= 0) {
+          isSignaled = takeSignal(key);
+        } else {
+          checkNanos = last.checkNanos();
+        }
+      }
+      long sleepNanos = 0;
+      if (isOvertaken || isSignaled) {
+        pauseNanos = Math.max(4 * tookNanos / (1 + losses), isSignaled ? 2 * pauseNanos : 0);
         pauseNanos = Math.min(pauseNanos, PAUSE_NANOS_MAX);
         // Seeding with the time varies the pause between processes but keeps simulations
         // deterministic.
         sleepNanos = new SplittableRandom(nowNanos).nextLong(pauseNanos + 1);
+        checkNanos = nowNanos;
       }
-      slot(put.key()).win =
-          new Win(
-              put.key(), version + 1, put.value().hashCode(), pauseNanos, nowNanos + sleepNanos);
+      slot(key).win = new Win(key, version + 1, pauseNanos, nowNanos + sleepNanos, checkNanos);
     }
 
     @Override

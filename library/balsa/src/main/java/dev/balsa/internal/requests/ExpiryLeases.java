@@ -1,59 +1,140 @@
 package dev.balsa.internal.requests;
 
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.backend.Failures;
+import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.responses.LeaseGrantResponse;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** Manages the leases that expire entries with a TTL. Thread-safe. */
-final class ExpiryLeases {
+/** Manages the leases that end a time to live or a delay. Thread-safe. */
+public final class ExpiryLeases {
   /*
-   * One lease per put would double the number of log entries, and a frequently written key would
-   * leave a lease behind each time. A lease therefore lasts up to a second longer than requested,
-   * and later puts share it as long as it covers their TTL. It is never renewed.
+   * One lease per put would double the number of log entries, and leave a lease behind each time a
+   * key is rewritten. A new lease therefore lasts at least half a second and 0.5% longer than
+   * requested, and a later put uses any lease that ends late enough, but at most 1.5 s and 1% too
+   * late. An instance then needs about 200 leases for one TTL, however long it is.
+   *
+   * The leases are timers (see LeaseGrantRequest), which Balsa ends when they have no keys left. To
+   * etcd, they are ordinary leases.
    */
 
   private static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(36_500);
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private record Shared(long sentNanos, CompletableFuture<LeaseGrantResponse> response) {}
+  /** The keys of a lease are deleted in one write, so their number must be moderate. */
+  private static final int USES_MAX = 10_000;
+
+  private static final class Shared {
+    /** The lower half of the IDs belongs to {@link ContentionBackoff}. */
+    private static final long UPPER_HALF = LeaseGrantRequest.TIMER_IDS / 2;
+
+    private final long id;
+    private final long seconds;
+    private final long sentNanos;
+    private final long sentWallMillis;
+    private final CompletableFuture<Long> granted;
+    private int uses;
+
+    Shared(Requests requests, long seconds) {
+      this.id = LeaseGrantRequest.timerId(requests.threads().randomId() | UPPER_HALF);
+      this.seconds = seconds;
+      this.sentNanos = requests.threads().nanos();
+      this.sentWallMillis = requests.threads().wallMillis();
+      var grant = requests.write(new LeaseGrantRequest(id, seconds), LeaseGrantResponse.class);
+      this.granted = grant.as(LeaseGrantResponse::id).send();
+    }
+
+    /** Allows for 1% of drift, and for a suspension, which only the wall clock may count. */
+    long guaranteedNanos(long nowNanos, long wallMillis) {
+      long ageNanos =
+          Math.max(
+              nowNanos - sentNanos, TimeUnit.MILLISECONDS.toNanos(wallMillis - sentWallMillis));
+      return seconds * SECOND_NANOS - ageNanos - ageNanos / 100;
+    }
+  }
 
   private final Requests requests;
+  private final long originNanos;
 
-  /** The recent leases by TTL in seconds, oldest first. */
-  private final LinkedHashMap<Long, Shared> recent = new LinkedHashMap<>();
+  /** The leases by the time at which they end, in nanoseconds from the origin. */
+  private final NavigableMap<Long, Shared> byEnd = new TreeMap<>();
 
   ExpiryLeases(Requests requests) {
     this.requests = requests;
+    this.originNanos = requests.backend().threads().nanos();
   }
 
-  /** Returns the ID of a lease that lasts at least the given time from now. */
-  long outliving(Duration timeToLive) {
+  /**
+   * Returns a valid time to live unchanged.
+   *
+   * @throws IllegalArgumentException if it is out of range
+   */
+  public static Duration checked(Duration timeToLive) {
     if (!timeToLive.isPositive() || timeToLive.compareTo(TIME_TO_LIVE_MAX) > 0) {
       throw new IllegalArgumentException(
-          "time to live must be positive and at most 100 years: " + timeToLive);
+          "a time to live or a delay must be positive and at most 100 years: " + timeToLive);
     }
-    Shared shared = share(timeToLive);
-    return requests.result(shared::response).await().id();
+    return timeToLive;
   }
 
-  private synchronized Shared share(Duration timeToLive) {
+  /**
+   * Runs a write with a lease that lasts at least the given time from now. If that lease has ended
+   * or is full, the write runs again with another.
+   *
+   * @param write receives the ID of the lease, which it must wait for
+   */
+  public <R extends @Nullable Object> R use(
+      Duration timeToLive, Function<PendingResult<?, Long>, R> write) {
+    long startNanos = requests.threads().nanos();
+    Shared shared;
+    do {
+      shared = share(checked(timeToLive).toNanos());
+      try {
+        CompletableFuture<Long> granted = shared.granted;
+        return write.apply(requests.result(() -> granted));
+      } catch (RejectedException rejected) {
+        discardOrThrow(rejected, Set.of(shared.id));
+      }
+    } while (shared.sentNanos - startNanos < 0);
+    throw new RejectedException(
+        RejectedException.Reason.UNAVAILABLE,
+        "the time of " + timeToLive + " elapsed before the write was applied; it is safe to retry");
+  }
+
+  /** Stops using leases if a write found one of them ended or full, and else rethrows. */
+  synchronized void discardOrThrow(RejectedException rejected, Set<Long> ids) {
+    if (Failures.storeError(rejected) != KvError.TOO_MANY_LEASE_KEYS) {
+      Failures.throwUnless(rejected, KvError.LEASE_NOT_FOUND);
+    }
+    byEnd.values().removeIf(shared -> ids.contains(shared.id));
+  }
+
+  private synchronized Shared share(long ttlNanos) {
     long nowNanos = requests.threads().nanos();
-    while (!recent.isEmpty()
-        && nowNanos - recent.firstEntry().getValue().sentNanos() > SECOND_NANOS) {
-      recent.pollFirstEntry();
+    long wallMillis = requests.threads().wallMillis();
+    long elapsedNanos = nowNanos - originNanos;
+    byEnd.headMap(elapsedNanos).clear();
+    long marginNanos = SECOND_NANOS / 2 + ttlNanos / 200;
+    long earliest = elapsedNanos + ttlNanos;
+    long latest = earliest + 2 * marginNanos + SECOND_NANOS / 2;
+    var candidates = byEnd.subMap(earliest, true, latest, true).values();
+    candidates.removeIf(each -> each.uses >= USES_MAX || each.granted.isCompletedExceptionally());
+    for (Shared shared : candidates) {
+      if (shared.guaranteedNanos(nowNanos, wallMillis) >= ttlNanos) {
+        shared.uses++;
+        return shared;
+      }
     }
-    long seconds = timeToLive.toSeconds() + 1;
-    Shared shared = recent.get(seconds);
-    if (shared == null
-        || shared.response().isCompletedExceptionally()
-        || nowNanos - shared.sentNanos() + timeToLive.toNanos() > seconds * SECOND_NANOS) {
-      var grant = new LeaseGrantRequest(requests.threads().randomId(), seconds);
-      shared = new Shared(nowNanos, requests.write(grant, LeaseGrantResponse.class).send());
-      recent.putLast(seconds, shared);
-    }
+    Shared shared = new Shared(requests, (ttlNanos + marginNanos) / SECOND_NANOS + 1);
+    byEnd.put(elapsedNanos + shared.seconds * SECOND_NANOS, shared);
     return shared;
   }
 }

@@ -3,12 +3,9 @@ package dev.balsa.internal.requests;
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.CodecException;
-import dev.balsa.exception.RejectedException;
-import dev.balsa.internal.backend.Failures;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RequestOp;
@@ -22,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +39,7 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
 
   /** Puts a value that expires after the given time. */
   public void put(T value, Duration timeToLive) {
-    expiring(value, timeToLive, put -> requests.write(put, PutResponse.class).await());
+    expiring(putting(value), timeToLive, put -> requests.write(put, PutResponse.class).await());
   }
 
   /** Puts a value, and returns the previous one or null. */
@@ -56,7 +54,7 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
 
   /** Puts an expiring value if the key is absent, and returns the existing value or null. */
   public @Nullable T putIfAbsent(T value, Duration timeToLive) {
-    return this.<@Nullable T>expiring(value, timeToLive, put -> putIfAbsent(put).await());
+    return this.<@Nullable T>expiring(putting(value), timeToLive, put -> putIfAbsent(put).await());
   }
 
   private PendingResult<?, @Nullable T> putIfAbsent(PutRequest put) {
@@ -76,18 +74,9 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
   }
 
   private <R extends @Nullable Object> R expiring(
-      T value, Duration timeToLive, Function<PutRequest, R> write) {
-    PutRequest put = putting(value);
-    try {
-      return write.apply(put.withLease(requests.cluster().expiryLease(timeToLive)));
-    } catch (RejectedException rejected) {
-      Failures.throwUnless(rejected, KvError.LEASE_NOT_FOUND);
-      throw new RejectedException(
-          RejectedException.Reason.UNAVAILABLE,
-          "the time to live of "
-              + key
-              + " elapsed before the put was applied; it is safe to retry");
-    }
+      PutRequest put, Duration timeToLive, Function<PutRequest, R> write) {
+    ExpiryLeases leases = requests.cluster().expiryLeases();
+    return leases.<R>use(timeToLive, lease -> write.apply(put.withLease(lease.await())));
   }
 
   /** Deletes the key. The result is whether it existed. */
@@ -104,38 +93,52 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
     return deleted.isEmpty() ? null : value(deleted.getFirst());
   }
 
-  /** Replaces the value if it equals the expected one. Null means absent in both arguments. */
+  /**
+   * Replaces the value if it is stored as the expected one. Null means absent in both arguments.
+   */
   public boolean compareAndSet(@Nullable T expected, @Nullable T update) {
-    // Compare values rather than bytes, because different codecs may encode the same value
-    // differently. Round-trip the expected value so that it matches what a read would return.
-    T wanted = expected == null ? null : codec.decode(codec.encode(expected));
+    if (expected == null) {
+      return replaceIf(Objects::isNull, update);
+    }
+    // Decoding and encoding both sides removes differences such as another client's whitespace.
+    Bytes wanted = encode(codec, codec.decode(codec.encode(expected)));
+    return replaceIf(value -> value != null && encode(codec, value).equals(wanted), update);
+  }
+
+  /** Replaces the value if it passes a test. Null means absent in both directions. */
+  public boolean replaceIf(Predicate<@Nullable T> test, @Nullable T update) {
     RequestOp change = change(update);
-    return modify(value -> Objects.deepEquals(value, wanted) ? change : null);
+    return modify(pair -> test.test(value(pair)) ? change : null, null);
   }
 
-  /** Deletes the key if its value equals an object of any type. */
-  public boolean deleteIfEqual(Object expected) {
-    return modify(value -> Objects.deepEquals(value, expected) ? change(null) : null);
-  }
-
-  /** Replaces the value with the result of a function. Null means absent in both directions. */
-  public @Nullable T update(UnaryOperator<@Nullable T> function) {
+  /**
+   * Replaces the value with the result of a function. Null means absent in both directions.
+   *
+   * @param timeToLive the new time to live, or null to keep the current one
+   */
+  public @Nullable T compute(UnaryOperator<@Nullable T> function, @Nullable Duration timeToLive) {
     Objects.requireNonNull(function, "function");
     List<@Nullable T> result = new ArrayList<>(1);
-    modify(value -> {
-      T next = function.apply(value);
-      result.clear();
-      result.add(next);
-      return next == null && value == null ? null : change(next);
-    });
+    modify(
+        pair -> {
+          T next = function.apply(value(pair));
+          result.clear();
+          result.add(next);
+          if (next != null && timeToLive == null && pair != null && pair.lease() != 0) {
+            return putting(next).keepingLease();
+          }
+          return next == null && pair == null ? null : change(next);
+        },
+        timeToLive);
     return result.getFirst();
   }
 
   /**
-   * Applies the write that a function derives from the current value, and repeats after a conflict.
+   * Applies the write that a function derives from the current pair, and repeats after a conflict.
    * Returns false if the function returns null instead of a write.
    */
-  private boolean modify(Function<@Nullable T, @Nullable RequestOp> decision) {
+  private boolean modify(
+      Function<@Nullable KeyValue, @Nullable RequestOp> decision, @Nullable Duration timeToLive) {
     if (requests instanceof Requests cluster) {
       cluster.rejectWriteInTransaction();
     }
@@ -143,14 +146,18 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
     try (ContentionBackoff.Permit turn = requests.turn(key)) {
       KeyValue pair = first(requests.range(RangeRequest.of(key)).await());
       while (true) {
-        RequestOp change = decision.apply(value(pair));
+        RequestOp change = decision.apply(pair);
         if (change == null) {
           return false;
         }
-        TxnResponse response = attempt(turn, pair, change);
+        TxnResponse response = attempt(pair, change, timeToLive);
         if (response.succeeded()) {
+          if (change instanceof PutRequest && requests instanceof Requests) {
+            turn.won(key, pair);
+          }
           return true;
         }
+        turn.lost(key);
         pair = pair(response);
         requests.cluster().rejectConflictAfter(deadlineNanos, key);
       }
@@ -158,25 +165,15 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
   }
 
   private TxnResponse attempt(
-      ContentionBackoff.Permit turn, @Nullable KeyValue pair, RequestOp change) {
-    TxnRequest request = ifUnchanged(pair, change);
-    List<RequestOp> otherwise = new ArrayList<>(turn.onConflict(pair, key));
-    otherwise.addAll(request.failure());
-    TxnResponse response =
-        requests
-            .write(
-                new TxnRequest(request.compare(), request.success(), otherwise), TxnResponse.class)
-            .await();
-    if (!response.succeeded()) {
-      turn.lost();
-    } else if (change instanceof PutRequest put && requests instanceof Requests) {
-      turn.won(pair, put);
-    }
-    return response;
+      @Nullable KeyValue pair, RequestOp change, @Nullable Duration timeToLive) {
+    return timeToLive != null && change instanceof PutRequest put
+        ? expiring(put, timeToLive, leased -> attempt(pair, leased, null))
+        : requests.write(ifUnchanged(pair, change), TxnResponse.class).await();
   }
 
   private TxnRequest ifUnchanged(@Nullable KeyValue pair, RequestOp change) {
-    Compare condition = pair == null ? Compare.absent(key) : ContentionBackoff.sameValue(pair);
+    Compare condition =
+        pair == null ? Compare.absent(key) : Compare.unchanged(key, pair.modRevision());
     return new TxnRequest(List.of(condition), List.of(change), List.of(RangeRequest.of(key)));
   }
 
@@ -214,6 +211,22 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
    */
   public static <T> Bytes encode(Codec<T> codec, T value) {
     return Bytes.wrap(codec.encode(Objects.requireNonNull(value, "null cannot be stored")));
+  }
+
+  /**
+   * Compares an argument with a decoded value where the JDK specifies {@code equals}. The JDK's
+   * collections also match the identical object, which for a stored copy means identical bytes.
+   */
+  @SuppressWarnings("unchecked") // The candidate has the class of a T.
+  public static <T> boolean matches(Codec<T> codec, Object candidate, @Nullable T value) {
+    try {
+      return value != null
+          && (candidate.equals(value)
+              || (value.getClass().isInstance(candidate)
+                  && encode(codec, (T) candidate).equals(encode(codec, value))));
+    } catch (ClassCastException | CodecException foreign) {
+      return false;
+    }
   }
 
   /** Decodes the value of a pair, and adds the key to any error message. */

@@ -13,7 +13,6 @@ import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +28,7 @@ public final class Requests implements StoreRequests {
   private final ApplicationThreads threads;
   private final long timeoutNanos;
   private final ContentionBackoff turns;
-  private final ExpiryLeases expiryLeases = new ExpiryLeases(this);
+  private final ExpiryLeases expiryLeases;
   private final RangeCopies copies = new RangeCopies(this);
 
   /** The threads that are running the body of a transaction. */
@@ -41,7 +40,8 @@ public final class Requests implements StoreRequests {
     this.backend = backend;
     this.threads = backend.threads();
     this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(backend.requestTimeoutMillis());
-    this.turns = new ContentionBackoff(threads);
+    this.turns = new ContentionBackoff(backend);
+    this.expiryLeases = new ExpiryLeases(this);
   }
 
   public Backend backend() {
@@ -171,9 +171,8 @@ public final class Requests implements StoreRequests {
     return new PendingResult<>(read, value -> value, call(BlockingCall.Kind.READ));
   }
 
-  /** Returns the ID of a lease that lasts at least the given time and is not renewed. */
-  public long expiryLease(Duration timeToLive) {
-    return expiryLeases.outliving(timeToLive);
+  public ExpiryLeases expiryLeases() {
+    return expiryLeases;
   }
 
   @Override

@@ -2,7 +2,6 @@ package dev.balsa.internal.requests;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
-import dev.balsa.internal.backend.Failures;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
@@ -26,6 +25,7 @@ import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.TxnResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +36,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Records the reads and buffers the writes of one attempt of a transaction. Not thread-safe. */
@@ -57,6 +59,9 @@ public final class TransactionRequests implements StoreRequests {
 
   /** The buffered writes. An empty value is a deletion. */
   private final NavigableMap<Bytes, Optional<KeyValue>> written = new TreeMap<>();
+
+  /** The written keys that keep their stored lease, which this user may not be allowed to name. */
+  private final Set<Bytes> keepingLease = new HashSet<>();
 
   /** The responses to earlier reads, which cannot change. */
   private final Map<RangeRequest, RangeResponse> fetched = new HashMap<>();
@@ -139,6 +144,11 @@ public final class TransactionRequests implements StoreRequests {
     }
     Bytes value = old != null && put.ignoreValue() ? old.value() : put.value();
     long lease = old != null && put.ignoreLease() ? old.lease() : put.lease();
+    if (old == null || !put.ignoreLease()) {
+      keepingLease.remove(put.key());
+    } else if (old.modRevision() < UNCOMMITTED) {
+      keepingLease.add(put.key());
+    }
     long own = UNCOMMITTED + ++putCount;
     written.put(put.key(), Optional.of(new KeyValue(put.key(), value, own, own, 1, lease)));
     return new PutResponse(revision, put.prevKv() ? old : null);
@@ -296,17 +306,21 @@ public final class TransactionRequests implements StoreRequests {
     end();
     List<RequestOp> writes = new ArrayList<>();
     written.forEach((key, pair) ->
-        writes.add(
-            pair.isPresent()
-                ? PutRequest.of(key, pair.get().value()).withLease(pair.get().lease())
-                : DeleteRangeRequest.of(key)));
+        writes.add(pair.isPresent() ? putOf(pair.get()) : DeleteRangeRequest.of(key)));
     try {
       return writes.isEmpty() || send(writes);
     } catch (RejectedException rejected) {
-      // A TTL elapsed while the body was running. The retry gets a new lease.
-      Failures.throwUnless(rejected, KvError.LEASE_NOT_FOUND);
+      // The lease of a TTL has ended or is full. The retry gets a new one.
+      Stream<Long> leases =
+          written.values().stream().flatMap(Optional::stream).map(KeyValue::lease);
+      cluster.expiryLeases().discardOrThrow(rejected, leases.collect(Collectors.toSet()));
       return false;
     }
+  }
+
+  private PutRequest putOf(KeyValue pair) {
+    PutRequest put = PutRequest.of(pair.key(), pair.value());
+    return keepingLease.contains(pair.key()) ? put.keepingLease() : put.withLease(pair.lease());
   }
 
   /** Sends the commit, and takes part in the backoff if the first key read is also replaced. */
@@ -314,20 +328,12 @@ public final class TransactionRequests implements StoreRequests {
     KeyValue old = firstPair;
     KeyValue next =
         old == null ? null : written.getOrDefault(old.key(), Optional.empty()).orElse(null);
-    // The touch is nested, so it counts against the limit of operations.
-    boolean hasRoom = Math.max(conditions.size(), writes.size()) < cluster.backend().txnOpsMax();
-    List<RequestOp> otherwise = List.of();
-    if (old != null && next != null && hasRoom) {
-      conditions.remove(Compare.unchanged(old.key(), old.modRevision()));
-      conditions.add(ContentionBackoff.sameValue(old));
-      otherwise = call.onConflict(old, old.key());
-    }
-    var request = new TxnRequest(List.copyOf(conditions), writes, otherwise);
+    var request = new TxnRequest(List.copyOf(conditions), writes, List.of());
     TxnResponse response = cluster.write(request, TxnResponse.class).await();
     if (!response.succeeded()) {
-      call.lost();
+      call.lost(next == null ? null : next.key());
     } else if (next != null) {
-      call.won(old, PutRequest.of(next.key(), next.value()));
+      call.won(next.key(), old);
     }
     return response.succeeded();
   }

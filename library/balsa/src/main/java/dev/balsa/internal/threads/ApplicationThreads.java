@@ -39,7 +39,7 @@ public interface ApplicationThreads extends NanoClock {
    */
   long wallMillis();
 
-  /** Returns a positive random 63-bit number. */
+  /** Returns a positive random number, for an ID such as that of a lease. */
   long randomId();
 
   /** Returns an executor that runs each task on a dedicated thread, so tasks may block. */

@@ -1,5 +1,6 @@
 package dev.balsa.internal.threads;
 
+import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.sessions.SessionTicker;
 import java.security.SecureRandom;
@@ -69,7 +70,7 @@ public final class RealThreads implements ApplicationThreads {
 
   @Override
   public long randomId() {
-    return random.nextLong(1, Long.MAX_VALUE);
+    return random.nextLong(1, LeaseGrantRequest.TIMER_ID_MIN);
   }
 
   @Override

@@ -39,7 +39,7 @@ class DataPageTest {
   void examples(TestCluster cluster) {
     Balsa balsa = cluster.client();
     DistributedValue<Integer> limit = balsa.value("limit", Integer.class);
-    limit.update(n -> n == null ? 10 : n + 1); // atomic; the function may run again
+    limit.compute(n -> n == null ? 10 : n + 1); // atomic; the function may run again
 
     DistributedMap<String, Order> orders = balsa.map("orders", Order.class);
     orders.put("eu/4711", new Order("tea", 2));
