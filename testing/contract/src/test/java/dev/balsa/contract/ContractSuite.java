@@ -61,6 +61,9 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class ContractSuite
     implements DataContract,
         MapContract,
+        UpdateContract,
+        UnusualValuesContract,
+        JdkOracleContract,
         TransactionContract,
         LockContract,
         CallContract,
