@@ -10,7 +10,6 @@ import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.recipes.DistributedLatch;
 import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.DistributedMap;
-import dev.balsa.recipes.DistributedMultimap;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.DistributedReadWriteLock;
 import dev.balsa.recipes.DistributedSemaphore;
@@ -192,30 +191,6 @@ public interface Balsa extends AutoCloseable {
    * @throws IllegalArgumentException if the name is invalid
    */
   <T> DistributedSet<T> set(String name, Codec<T> codec);
-
-  /**
-   * Returns a multimap with string keys that stores its values as {@linkplain Codec#text text}.
-   *
-   * @param <V> the type of the values
-   * @param name 1 to 1,000 characters of well-formed Unicode text
-   * @param type the class of the values
-   * @return the multimap
-   * @throws IllegalArgumentException if the name is invalid or the type is not supported
-   */
-  <V> DistributedMultimap<String, V> multimap(String name, Class<V> type);
-
-  /**
-   * Returns a multimap that uses the given codecs.
-   *
-   * @param <K> the type of the keys
-   * @param <V> the type of the values
-   * @param name 1 to 1,000 characters of well-formed Unicode text
-   * @param keys the codec of the keys
-   * @param values the codec of the values
-   * @return the multimap
-   * @throws IllegalArgumentException if the name is invalid
-   */
-  <K, V> DistributedMultimap<K, V> multimap(String name, Codec<K> keys, Codec<V> values);
 
   /**
    * Returns the lock with the given name. {@code etcdctl lock /lock/NAME} acquires the same lock.

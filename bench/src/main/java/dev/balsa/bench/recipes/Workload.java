@@ -204,14 +204,6 @@ record Workload(String name, Shape shape, Counts goal, double scale, Setup setup
                 return i -> expect(set.add(i));
               }),
           parallel(
-              "multimap: put",
-              new Counts(1, 0),
-              client -> {
-                var multimap = client.balsa.multimap(client.name, Integer.class);
-                multimap.clear();
-                return i -> expect(multimap.put("key", i));
-              }),
-          parallel(
               "transaction",
               new Counts(1, 1),
               client -> {

@@ -10,7 +10,6 @@ import dev.balsa.internal.data.CounterRecipe;
 import dev.balsa.internal.data.DequeRecipe;
 import dev.balsa.internal.data.IdBlocks;
 import dev.balsa.internal.data.MapRecipe;
-import dev.balsa.internal.data.MultimapRecipe;
 import dev.balsa.internal.data.SetRecipe;
 import dev.balsa.internal.data.Transactions;
 import dev.balsa.internal.data.ValueRecipe;
@@ -35,7 +34,6 @@ import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.recipes.DistributedLatch;
 import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.DistributedMap;
-import dev.balsa.recipes.DistributedMultimap;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.DistributedReadWriteLock;
 import dev.balsa.recipes.DistributedSemaphore;
@@ -121,16 +119,6 @@ public abstract class BalsaInstance implements Balsa {
   @Override
   public <T> DistributedSet<T> set(String name, Codec<T> codec) {
     return new SetRecipe<>(new MapRecipe<>(requests, KeyLayout.set(name), codec, Codec.bytes()));
-  }
-
-  @Override
-  public <V> DistributedMultimap<String, V> multimap(String name, Class<V> type) {
-    return multimap(name, Codec.utf8(), Codec.text(type));
-  }
-
-  @Override
-  public <K, V> DistributedMultimap<K, V> multimap(String name, Codec<K> keys, Codec<V> values) {
-    return new MultimapRecipe<>(requests, KeyLayout.multimap(name), keys, values);
   }
 
   @Override

@@ -9,7 +9,6 @@ import dev.balsa.codec.TypeToken;
 import dev.balsa.exception.RejectedException.Reason;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedDeque;
-import dev.balsa.recipes.DistributedMultimap;
 import dev.balsa.recipes.DistributedSet;
 import dev.balsa.recipes.DistributedValue;
 import dev.balsa.testing.Await;
@@ -18,7 +17,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Values, counters, IDs, sets, multimaps and deques. */
+/** Values, counters, IDs, sets and deques. */
 interface DataContract extends Deployment {
   @Test
   default void value() {
@@ -80,22 +79,6 @@ interface DataContract extends Deployment {
     assertThat(view.removeIf("a"::equals)).isTrue();
     assertThat(set.clear()).isEqualTo(2);
     assertThat(set.size()).isZero();
-  }
-
-  @Test
-  default void multimap() {
-    String name = newName();
-    DistributedMultimap<String, Integer> multimap = first().multimap(name, Integer.class);
-    DistributedMultimap<String, Integer> other = second().multimap(name, Integer.class);
-    assertThat(multimap.put("a", 1)).isTrue();
-    assertThat(other.put("a", 1)).isFalse();
-    other.put("a", 2);
-    other.put("ab", 3);
-    assertThat(multimap.get("a")).containsExactlyInAnyOrder(1, 2);
-    assertThat(multimap.remove("a", 1)).isTrue();
-    assertThat(other.containsEntry("a", 1)).isFalse();
-    assertThat(multimap.removeAll("a")).isEqualTo(1);
-    assertThat(multimap.clear()).isEqualTo(1);
   }
 
   @Test

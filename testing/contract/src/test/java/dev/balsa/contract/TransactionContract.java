@@ -27,7 +27,6 @@ interface TransactionContract extends Deployment {
               first().value(name, Integer.class).within(tx).set(1);
               first().counter(name).within(tx).add(2);
               first().set(name, Integer.class).within(tx).add(3);
-              first().multimap(name, Integer.class).within(tx).put("a", 4);
               first().deque(name, Integer.class).within(tx).addLast(5);
               first().queue(name, Integer.class).within(tx).put(6);
               DistributedMap<String, Integer> map = first().map(name, Integer.class).within(tx);
@@ -38,7 +37,6 @@ interface TransactionContract extends Deployment {
     assertThat(second().value(name, Integer.class).get()).isEqualTo(1);
     assertThat(second().counter(name).get()).isEqualTo(2);
     assertThat(second().set(name, Integer.class).all()).containsExactly(3);
-    assertThat(second().multimap(name, Integer.class).get("a")).containsExactly(4);
     assertThat(second().deque(name, Integer.class).all()).containsExactly(5);
     assertThat(second().queue(name, Integer.class).take()).isEqualTo(6);
     assertThat(second().map(name, Integer.class).entries()).isEqualTo(Map.of("a", 7));

@@ -76,8 +76,6 @@ final class RecipesTarget implements FuzzTarget {
                 }
               }),
           new Recipe(
-              KeyLayout.multimap(NAME), "a/1=", balsa -> balsa.multimap(NAME, Long.class).get("a")),
-          new Recipe(
               KeyLayout.deque(NAME),
               "-0000000000000001=1\n0000000000000001=2",
               balsa -> {

@@ -53,7 +53,6 @@ final class RecipesTest {
       balsa.counter(NAME).add(-3);
       balsa.ids(NAME).next();
       balsa.set(NAME, String.class).add("x/y");
-      balsa.multimap(NAME, Long.class).put("k/%", 4L);
       balsa.latch(NAME, 3).countDown();
       for (long element = 1; element <= 3; element++) {
         balsa.queue(NAME, Long.class).put(element);
@@ -95,7 +94,6 @@ final class RecipesTest {
       assertThat(balsa.counter(NAME).get()).isEqualTo(-3);
       assertThat(balsa.ids(NAME).next()).isGreaterThan(balsa.ids("new").next());
       assertThat(balsa.set(NAME, String.class).all()).containsExactly("x/y");
-      assertThat(balsa.multimap(NAME, Long.class).get("k/%")).containsExactly(4L);
       assertThat(balsa.latch(NAME, 3).count()).isEqualTo(2);
       assertThat(balsa.queue(NAME, Long.class).take()).isEqualTo(3);
       assertThat(balsa.lock(NAME).tryLock()).isFalse();

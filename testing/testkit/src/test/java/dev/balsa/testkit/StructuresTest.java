@@ -12,7 +12,6 @@ import dev.balsa.internal.data.IdBlocks;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.recipes.DistributedMap;
-import dev.balsa.recipes.DistributedMultimap;
 import dev.balsa.recipes.DistributedSet;
 import dev.balsa.recipes.IdGenerator;
 import java.time.Duration;
@@ -51,7 +50,6 @@ class StructuresTest {
     assertThat(balsa.ids(name).next()).isEqualTo(1);
     balsa.map(name, Long.class).put("a", 1L);
     assertThat(balsa.set(name, String.class).add("a")).isTrue();
-    assertThat(balsa.multimap(name, String.class).put("a", "b")).isTrue();
     balsa.deque(name, Long.class).addFirst(1L);
 
     assertThat(balsa.value(name, String.class).delete()).isTrue();
@@ -59,7 +57,6 @@ class StructuresTest {
     assertThat(balsa.ids(name).delete()).isTrue();
     assertThat(balsa.map(name, Long.class).clear()).isEqualTo(1);
     assertThat(balsa.set(name, String.class).clear()).isEqualTo(1);
-    assertThat(balsa.multimap(name, String.class).clear()).isEqualTo(1);
     assertThat(balsa.deque(name, Long.class).clear()).isEqualTo(1);
   }
 
@@ -86,7 +83,6 @@ class StructuresTest {
             () -> balsa.value("v", (Codec<String>) null),
             () -> balsa.value("v", lenient).compareAndSet("", null),
             () -> balsa.deque("d", lenient).addFirst(null),
-            () -> balsa.multimap("m", lenient, lenient).put("a", null),
             () -> map.get(null),
             () -> map.put("a", null),
             () -> map.put("a", "b", null),
@@ -110,7 +106,7 @@ class StructuresTest {
   }
 
   @Test
-  void setsAndMultimapsHoldEachElementOnce(TestCluster cluster) {
+  void setsHoldEachElementOnce(TestCluster cluster) {
     DistributedSet<String> colors = cluster.member(1).set("colors", String.class);
     assertThat(colors.add("red")).isTrue();
     assertThat(colors.add("red")).isFalse();
@@ -118,18 +114,6 @@ class StructuresTest {
     assertThat(cluster.member(2).set("colors", String.class).all()).containsExactly("blue", "red");
     assertThat(colors.remove("red")).isTrue();
     assertThat(colors.contains("red")).isFalse();
-    DistributedMultimap<String, Integer> tags = cluster.member(1).multimap("tags", Integer.class);
-    assertThat(tags.put("a/b", 7)).isTrue();
-    assertThat(tags.put("a/b", 7)).isFalse();
-    assertThat(tags.put("a/b", 5)).isTrue();
-    assertThat(tags.put("a", 1)).isTrue();
-    assertThat(tags.get("a/b")).containsExactly(5, 7);
-    assertThat(tags.get("a")).containsExactly(1);
-    assertThat(tags.containsEntry("a/b", 5)).isTrue();
-    assertThat(tags.containsEntry("a", 5)).isFalse();
-    assertThat(tags.remove("a/b", 5)).isTrue();
-    assertThat(tags.removeAll("a/b")).isEqualTo(1);
-    assertThat(tags.get("a")).containsExactly(1);
   }
 
   @Test

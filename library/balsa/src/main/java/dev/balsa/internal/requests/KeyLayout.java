@@ -40,10 +40,6 @@ public final class KeyLayout {
     return below("/set/", name);
   }
 
-  public static Bytes multimap(String name) {
-    return below("/multimap/", name);
-  }
-
   public static Bytes queue(String name) {
     return below("/queue/", name);
   }

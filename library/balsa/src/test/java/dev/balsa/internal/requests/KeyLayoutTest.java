@@ -16,7 +16,7 @@ class KeyLayoutTest {
       List.of(KeyLayout::value, KeyLayout::counter, KeyLayout::ids);
   private static final List<Function<String, Bytes>> PREFIXES =
       List.of(
-          KeyLayout::map, KeyLayout::deque, KeyLayout::set, KeyLayout::multimap, KeyLayout::queue);
+          KeyLayout::map, KeyLayout::deque, KeyLayout::set, KeyLayout::queue);
 
   @Test
   void structuresNeverShareKeys() {
@@ -38,7 +38,7 @@ class KeyLayoutTest {
         .containsExactly("x", "/counter/x", "/ids/x");
     assertThat(PREFIXES)
         .map(kind -> kind.apply("x").utf8())
-        .containsExactly("x/", "x:", "/set/x/", "/multimap/x/", "/queue/x/");
+        .containsExactly("x/", "x:", "/set/x/", "/queue/x/");
     assertThat(KeyLayout.lock("order:4/2").utf8()).isEqualTo("/lock/order:4%2F2/");
     assertThat(KeyLayout.lock("/jobs/a").utf8()).isEqualTo("/jobs/a/");
   }

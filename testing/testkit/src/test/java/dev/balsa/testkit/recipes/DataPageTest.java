@@ -52,7 +52,6 @@ class DataPageTest {
     long hits = balsa.counter("hits").add(1);
     IdGenerator ids = balsa.ids("orders"); // keep it: it reserves 1,000 IDs at a time
     balsa.set("tags", String.class).add("new");
-    balsa.multimap("rooms", String.class).put("lobby", "ann");
     assertThat(job).isEqualTo("ship eu/4711");
     assertThat(hits).isEqualTo(1);
     assertThat(ids.next()).isEqualTo(1);

@@ -107,14 +107,14 @@ class DataSeedsTest {
               }
               program
                   .balsa
-                  .multimap("m", Long.class)
+                  .map("m", Long.class)
                   .within(tx)
                   .put("" + number, names.incrementAndGet());
               program.sleep(50);
               return number;
             });
           }));
-      assertThat(history(run, "/multimap/m/").map(Change::revision))
+      assertThat(history(run, "m/").map(Change::revision))
           .as("all or nothing")
           .isEqualTo(history(run, "/set/s/").map(Change::revision).toList());
     }

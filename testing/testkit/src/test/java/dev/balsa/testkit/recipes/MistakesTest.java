@@ -88,7 +88,6 @@ class MistakesTest {
             other.map("x", String.class)::within,
             other.map("x", String.class).near(ofSeconds(1))::within,
             other.set("x", String.class)::within,
-            other.multimap("x", String.class)::within,
             other.deque("x", String.class)::within,
             other.queue("x", String.class)::within,
             other.counter("x")::within);
