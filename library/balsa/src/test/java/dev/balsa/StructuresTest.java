@@ -66,8 +66,8 @@ class StructuresTest {
       }
     }
     assertThat(keys("point")).containsExactly("point={\"x\":3,\"y\":7}");
-    assertThat(members.get(2).value("point", Point.class).delete()).isTrue();
-    assertThat(members.get(3).value("point", Point.class).delete()).isFalse();
+    assertThat(members.get(2).value("point", Point.class).clear()).isTrue();
+    assertThat(members.get(3).value("point", Point.class).clear()).isFalse();
     assertThat(members.get(1).value("point", Point.class).get()).isNull();
   }
 
@@ -125,7 +125,7 @@ class StructuresTest {
     map.put("a/x", 1);
     map.put("", 0);
     assertThat(keys("m/")).containsExactly("m/=0", "m/a/x=1", "m/b=2");
-    assertThat(same.entries())
+    assertThat(same.all())
         .containsExactly(Map.entry("", 0), Map.entry("a/x", 1), Map.entry("b", 2));
     assertThat(same.keys()).containsExactly("", "a/x", "b");
     assertThat(same.size()).isEqualTo(3);
@@ -139,7 +139,7 @@ class StructuresTest {
     assertThat(map.remove("c")).isFalse();
     assertThat(map.remove("b")).isTrue();
     assertThat(same.clear()).isEqualTo(2);
-    assertThat(map.entries()).isEmpty();
+    assertThat(map.all()).isEmpty();
   }
 
   @Test
@@ -153,7 +153,7 @@ class StructuresTest {
     members.get(1).value("r21", String.class).set("a value of the same name");
     members.get(1).deque("r21", String.class).add("a list of the same name");
     maps.forEach(
-        (name, map) -> assertThat(map.entries()).isEqualTo(Map.of("key", name, "r21/key", name)));
+        (name, map) -> assertThat(map.all()).isEqualTo(Map.of("key", name, "r21/key", name)));
     maps.get("r21").clear();
     assertThat(maps.get("R21").size()).isEqualTo(2);
     assertThat(members.get(1).value("r21", String.class).get()).isNotNull();
@@ -166,7 +166,7 @@ class StructuresTest {
         members.get(1).map("numbers", Codec.text(Long.class), Codec.utf8());
     map.put(10L, "ten");
     map.put(9L, "nine");
-    assertThat(map.entries()).containsExactly(Map.entry(10L, "ten"), Map.entry(9L, "nine"));
+    assertThat(map.all()).containsExactly(Map.entry(10L, "ten"), Map.entry(9L, "nine"));
   }
 
   @Test
@@ -224,7 +224,7 @@ class StructuresTest {
         .isInstanceOf(CodecException.class)
         .hasMessageContaining("key broken: invalid JSON");
     members.get(1).map("broken", Codec.utf8(), Codec.utf8()).put("k", "7.5");
-    assertThatThrownBy(() -> members.get(2).map("broken", Integer.class).entries())
+    assertThatThrownBy(() -> members.get(2).map("broken", Integer.class).all())
         .hasMessageContaining("key broken/k: invalid JSON at $, line 1 column 1: ");
     assertThat(members.get(2).map("broken", Integer.class).keys()).containsExactly("k");
   }

@@ -154,7 +154,7 @@ final class RecipeRunner {
     Workload.Operation operation;
     try {
       client.map().clear();
-      client.balsa().queue(client.name(), Integer.class).delete();
+      client.balsa().queue(client.name(), Integer.class).clear();
       operation = setup.of(client);
     } finally {
       prepared.run();

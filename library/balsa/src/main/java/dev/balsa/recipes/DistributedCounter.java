@@ -57,7 +57,7 @@ public interface DistributedCounter {
    *
    * @return whether the counter existed
    */
-  boolean delete();
+  boolean clear();
 
   /**
    * Returns a view of this counter whose reads and writes are part of a transaction.

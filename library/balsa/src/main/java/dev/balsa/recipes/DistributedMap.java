@@ -194,14 +194,14 @@ public interface DistributedMap<K, V> {
    *
    * @return an unmodifiable snapshot, in key order
    */
-  Map<K, V> entries();
+  Map<K, V> all();
 
   /**
-   * Starts {@link #entries} without waiting for it.
+   * Starts {@link #all} without waiting for it.
    *
    * @return a future for the result
    */
-  CompletableFuture<Map<K, V>> entriesAsync();
+  CompletableFuture<Map<K, V>> allAsync();
 
   /** {@return an unmodifiable snapshot of all keys, in order} */
   Set<K> keys();

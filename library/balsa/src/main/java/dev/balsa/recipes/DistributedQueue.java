@@ -77,7 +77,7 @@ public interface DistributedQueue<T> {
    * Deletes all elements atomically, after which the queue stores nothing. Open deliveries are
    * lost. Waiting consumers keep waiting for new elements.
    */
-  void delete();
+  void clear();
 
   /**
    * Returns an unbounded view of the available elements, which excludes those that are being

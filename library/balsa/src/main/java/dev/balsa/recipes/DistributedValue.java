@@ -75,14 +75,14 @@ public interface DistributedValue<T> {
    *
    * @return whether there was a value
    */
-  boolean delete();
+  boolean clear();
 
   /**
-   * Starts {@link #delete} without waiting for it.
+   * Starts {@link #clear} without waiting for it.
    *
    * @return a future for the result
    */
-  CompletableFuture<Boolean> deleteAsync();
+  CompletableFuture<Boolean> clearAsync();
 
   /**
    * Returns a view of this value whose reads and writes are part of a transaction.

@@ -29,5 +29,5 @@ public interface IdGenerator {
    *
    * @return whether the state existed
    */
-  boolean delete();
+  boolean clear();
 }

@@ -32,8 +32,8 @@ interface DataContract extends Deployment {
     assertThat(other.getAsync().join()).isEqualTo(tea);
     assertThat(other.update(_ -> List.of())).isEmpty();
     Await.until("the local copy is current", () -> List.of().equals(value.local().value()));
-    assertThat(value.delete()).isTrue();
-    assertThat(other.deleteAsync().join()).isFalse();
+    assertThat(value.clear()).isTrue();
+    assertThat(other.clearAsync().join()).isFalse();
   }
 
   @Test
@@ -47,7 +47,7 @@ interface DataContract extends Deployment {
     counter.set(Long.MAX_VALUE);
     assertRejected(Reason.FAILED_PRECONDITION, () -> counter.add(1));
     assertThat(counter.get()).isEqualTo(Long.MAX_VALUE);
-    assertThat(counter.delete()).isTrue();
+    assertThat(counter.clear()).isTrue();
     assertThat(counter.get()).isZero();
   }
 

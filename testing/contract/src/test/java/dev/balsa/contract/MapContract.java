@@ -55,7 +55,7 @@ interface MapContract extends Deployment {
     DistributedMap<String, Integer> map = first().map(name, Integer.class);
     DistributedMap<String, Integer> other = second().map(name, Integer.class);
     map.putAll(entries);
-    assertThat(other.entries()).isEqualTo(entries);
+    assertThat(other.all()).isEqualTo(entries);
     assertThat(other.keys()).isEqualTo(entries.keySet());
     assertThat(other.pageAfter("k224", 5).entries()).containsOnlyKeys("k225", "k226");
 
@@ -141,7 +141,7 @@ interface MapContract extends Deployment {
     for (int i = 0; i < 5; i++) {
       map.put("k" + i, new byte[1_000_000]);
     }
-    assertThat(map.entries()).hasSize(5);
+    assertThat(map.all()).hasSize(5);
     AtomicInteger removed = new AtomicInteger();
     try (var _ = map.listen(_ -> removed.incrementAndGet())) {
       assertThat(map.clear()).isEqualTo(5);
@@ -159,7 +159,7 @@ interface MapContract extends Deployment {
     assertThat(map.putIfAbsent("short", 4, Duration.ofSeconds(1))).isNull();
     DistributedMap<String, Integer> other = second().map(name, Integer.class);
     Await.until("the entry expires", () -> !other.containsKey("short"));
-    assertThat(other.entries()).containsOnly(entry("kept", 2), entry("long", 3));
+    assertThat(other.all()).containsOnly(entry("kept", 2), entry("long", 3));
   }
 
   @Test
@@ -170,11 +170,11 @@ interface MapContract extends Deployment {
     try (NearCache<String, Integer> near =
         first().map(name, Integer.class).near(Duration.ofHours(1))) {
       // Another instance's write may legally be missing for up to an hour.
-      Await.until("the cache has the entry", () -> near.entries().equals(Map.of("a", 1)));
+      Await.until("the cache has the entry", () -> near.all().equals(Map.of("a", 1)));
       near.put("b", 2);
       assertThat(near.get("b")).isEqualTo(2);
       other.remove("a");
-      Await.until("the cache follows", () -> near.entries().equals(Map.of("b", 2)));
+      Await.until("the cache follows", () -> near.all().equals(Map.of("b", 2)));
     }
   }
 

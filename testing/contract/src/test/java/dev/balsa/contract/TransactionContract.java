@@ -39,7 +39,7 @@ interface TransactionContract extends Deployment {
     assertThat(second().set(name, Integer.class).all()).containsExactly(3);
     assertThat(second().deque(name, Integer.class).all()).containsExactly(5);
     assertThat(second().queue(name, Integer.class).take()).isEqualTo(6);
-    assertThat(second().map(name, Integer.class).entries()).isEqualTo(Map.of("a", 7));
+    assertThat(second().map(name, Integer.class).all()).isEqualTo(Map.of("a", 7));
   }
 
   @Test

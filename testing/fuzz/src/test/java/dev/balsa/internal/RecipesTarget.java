@@ -70,7 +70,7 @@ final class RecipesTarget implements FuzzTarget {
               balsa -> {
                 var map = balsa.map(NAME, Codec.text(Long.class), Codec.json(Long.class));
                 try (var near = map.near(Duration.ofSeconds(1))) {
-                  var _ = near.entries();
+                  var _ = near.all();
                   var _ = map.compute(1L, old -> old);
                   var _ = map.page(1);
                 }

@@ -52,9 +52,9 @@ class StructuresTest {
     assertThat(balsa.set(name, String.class).add("a")).isTrue();
     balsa.deque(name, Long.class).addFirst(1L);
 
-    assertThat(balsa.value(name, String.class).delete()).isTrue();
-    assertThat(balsa.counter(name).delete()).isTrue();
-    assertThat(balsa.ids(name).delete()).isTrue();
+    assertThat(balsa.value(name, String.class).clear()).isTrue();
+    assertThat(balsa.counter(name).clear()).isTrue();
+    assertThat(balsa.ids(name).clear()).isTrue();
     assertThat(balsa.map(name, Long.class).clear()).isEqualTo(1);
     assertThat(balsa.set(name, String.class).clear()).isEqualTo(1);
     assertThat(balsa.deque(name, Long.class).clear()).isEqualTo(1);
@@ -135,7 +135,7 @@ class StructuresTest {
         });
     assertThat(left).isEqualTo(7);
     assertThat(orders.all()).containsExactly("3 nails", "1 old");
-    assertThat(stock.entries()).hasSize(1).containsEntry("nail", 7);
+    assertThat(stock.all()).hasSize(1).containsEntry("nail", 7);
     assertThat(member.counter("sold").get()).isEqualTo(4);
     assertThatExceptionOfType(ArithmeticException.class)
         .isThrownBy(() ->
@@ -165,7 +165,7 @@ class StructuresTest {
         });
     assertThat(runs[0]).isEqualTo(3);
     assertThat(size).isEqualTo(1);
-    assertThat(map.entries()).containsEntry("size", 1).containsOnlyKeys("a", "size");
+    assertThat(map.all()).containsEntry("size", 1).containsOnlyKeys("a", "size");
   }
 
   @Test

@@ -160,7 +160,7 @@ class StructuresUnderFaultsTest {
               });
       assertThat(outcomes.done).as("seed %d", seed).isGreaterThan(100);
       int sum =
-          cluster.member(1).map("a", Integer.class).entries().values().stream()
+          cluster.member(1).map("a", Integer.class).all().values().stream()
               .mapToInt(Integer::intValue)
               .sum();
       assertThat(sum).as("seed %d", seed).isEqualTo(400);

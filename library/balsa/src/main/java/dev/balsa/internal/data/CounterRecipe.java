@@ -55,7 +55,7 @@ public final class CounterRecipe implements DistributedCounter {
   }
 
   @Override
-  public boolean delete() {
+  public boolean clear() {
     return handle.delete().await();
   }
 

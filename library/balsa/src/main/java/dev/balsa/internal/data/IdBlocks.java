@@ -40,8 +40,8 @@ public final class IdBlocks implements IdGenerator {
   }
 
   @Override
-  public boolean delete() {
-    boolean existed = new CounterRecipe(requests, key).delete();
+  public boolean clear() {
+    boolean existed = new CounterRecipe(requests, key).clear();
     block.set(new Block(new AtomicLong(), 0));
     return existed;
   }

@@ -167,12 +167,12 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
   }
 
   @Override
-  public Map<K, V> entries() {
+  public Map<K, V> all() {
     return entries(read(all).await());
   }
 
   @Override
-  public CompletableFuture<Map<K, V>> entriesAsync() {
+  public CompletableFuture<Map<K, V>> allAsync() {
     return read(all).as(this::entries).async();
   }
 

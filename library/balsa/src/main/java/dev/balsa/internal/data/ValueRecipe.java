@@ -58,12 +58,12 @@ public final class ValueRecipe<T> implements DistributedValue<T> {
   }
 
   @Override
-  public boolean delete() {
+  public boolean clear() {
     return handle.delete().await();
   }
 
   @Override
-  public CompletableFuture<Boolean> deleteAsync() {
+  public CompletableFuture<Boolean> clearAsync() {
     return handle.delete().async();
   }
 

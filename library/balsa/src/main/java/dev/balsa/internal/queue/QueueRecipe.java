@@ -70,7 +70,7 @@ public final class QueueRecipe<T> implements DistributedQueue<T> {
   }
 
   @Override
-  public void delete() {
+  public void clear() {
     List<RequestOp> deletions =
         List.of(
             DeleteRangeRequest.prefix(consumer().prefix()),

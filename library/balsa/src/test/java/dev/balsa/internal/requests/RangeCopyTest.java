@@ -58,7 +58,7 @@ class RangeCopyTest {
     other.put("b", "other");
     near.put("a", "1");
     near.put("a", "2");
-    assertThat(near.entries()).containsEntry("a", "2").containsEntry("b", "other");
+    assertThat(near.all()).containsEntry("a", "2").containsEntry("b", "other");
     assertThat(backend.reads).isEqualTo(2);
     backend.watches.getFirst().onChanges(backend.view.history().stream(2).toList().subList(0, 2));
     assertThat(near.get("a")).isEqualTo("2");

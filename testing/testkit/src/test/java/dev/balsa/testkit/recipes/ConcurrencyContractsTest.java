@@ -330,7 +330,7 @@ class ConcurrencyContractsTest {
     assertThat(List.of(latch.count(), (long) barrier.waiting())).containsExactly(2L, 1L);
     assertThatThrownBy(one.barrier("b", 3)::await).hasMessageContaining("has 2 parties, not 3");
     cluster.advance(ofSeconds(1));
-    List.<Runnable>of(semaphore::delete, latch::delete, barrier::delete, queue::delete)
+    List.<Runnable>of(semaphore::delete, latch::delete, barrier::delete, queue::clear)
         .forEach(Runnable::run);
     assertThat(keys()).as("only the held permit").hasSize(1);
     for (CompletableFuture<?> waiter : waiters) {

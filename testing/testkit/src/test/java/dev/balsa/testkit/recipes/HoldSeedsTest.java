@@ -229,7 +229,7 @@ class HoldSeedsTest {
         }
       });
       BalsaMember member = run.cluster.member(1);
-      List<Long> found = new ArrayList<>(member.map("shipped", Long.class).entries().values());
+      List<Long> found = new ArrayList<>(member.map("shipped", Long.class).all().values());
       for (Long left; (left = member.queue("q", Long.class).poll(Duration.ZERO)) != null; ) {
         found.add(left);
       }

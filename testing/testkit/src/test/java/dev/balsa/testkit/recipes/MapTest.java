@@ -53,7 +53,7 @@ class MapTest {
     cluster.advance(ofSeconds(5));
     assertThat(map.size()).isEqualTo(3);
     cluster.advance(ofSeconds(2));
-    assertThat(map.entries()).isEqualTo(Map.of("c", 4));
+    assertThat(map.all()).isEqualTo(Map.of("c", 4));
     assertThat(heard).hasSize(2).hasOnlyElementsOfType(MapChange.Remove.class);
     assertThatThrownBy(() -> map.put("a", 1, Duration.ZERO))
         .isInstanceOf(IllegalArgumentException.class);

@@ -223,7 +223,7 @@ class RecipePagesTest {
             case MapChange.Remove<String, Long> remove -> index.remove(remove.key());
             case MapChange.Gap<String, Long> gap -> {
               index.clear();
-              index.putAll(prices.entries());
+              index.putAll(prices.all());
             }
           }
         });
