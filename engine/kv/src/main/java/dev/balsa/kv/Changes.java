@@ -32,6 +32,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +48,7 @@ final class Changes {
   private final StoreView before;
   private final RequestBudget budget;
   private final Draft draft;
+  private final Set<Bytes> putKeys = new TreeSet<>();
   private long quotaBytes = QuotaRequest.NONE;
 
   Changes(StoreView before, RequestBudget budget) {
@@ -80,9 +83,7 @@ final class Changes {
       Access access = new Access(before, caller);
       access.check(request, budget);
       return switch (request) {
-        case PutSequentialRequest put -> putSequential(put);
         case TakeRequest take -> take(take);
-        case AddRequest add -> add(add);
         case TxnRequest txn -> txn(txn, decide(txn));
         case ControlRequest control ->
             new ControlChanges(before, draft)
@@ -105,6 +106,8 @@ final class Changes {
   private ResponseOp one(RequestOp op) {
     return switch (op) {
       case PutRequest put -> put(put);
+      case PutSequentialRequest put -> putSequential(put);
+      case AddRequest add -> add(add);
       case RangeRequest range -> range(range);
       case DeleteRangeRequest delete -> deleteRange(delete);
       case TxnRequest txn ->
@@ -133,7 +136,7 @@ final class Changes {
     if (request.prevKv() && old != null) {
       budget.addToResponse(old.sizeBytes());
     }
-    budget.change(
+    beforePut(
         request.key(),
         request.ignoreValue() && old != null ? old.valueLength() : request.value().length());
     if (request.lease() != 0 && (old == null || old.lease() != request.lease())) {
@@ -147,17 +150,28 @@ final class Changes {
     return new PutResponse(draft.revision(), request.prevKv() && old != null ? load(old) : null);
   }
 
+  /**
+   * Charges a put, and rejects a second one to the same key. {@link RequestRules} cannot detect all
+   * of those, because the key of a sequential put depends on the state.
+   */
+  private void beforePut(Bytes key, int valueLength) {
+    if (!putKeys.add(key)) {
+      throw new KvException(KvError.DUPLICATE_KEY);
+    }
+    budget.change(key, valueLength);
+  }
+
   private PutSequentialResponse putSequential(PutSequentialRequest request) {
-    Bytes prefix = request.prefix();
-    KeyRange numbered = PutSequentialRequest.numbered(prefix);
-    long number = 1;
+    KeyRange numbered = PutSequentialRequest.numbered(request.prefix());
+    Bytes neighbor = null;
     if (current().count(numbered, budget) > 0) {
-      number = PutSequentialRequest.numberAbove(prefix, draft.tree().lastOf(numbered, 1).from());
+      budget.lookUp(request.prefix(), RevisionView.RANK_LOOKUPS);
+      neighbor =
+          request.descending()
+              ? current().ascending(numbered, budget).next().key()
+              : draft.tree().lastOf(numbered, 1).from();
     }
-    if (number > PutSequentialRequest.NUMBER_MAX) {
-      throw new KvException(KvError.SEQUENCE_EXHAUSTED);
-    }
-    Bytes key = PutSequentialRequest.key(prefix, number);
+    Bytes key = request.keyNextTo(neighbor);
     put(PutRequest.of(key, request.value()));
     return new PutSequentialResponse(draft.revision(), key);
   }
@@ -209,7 +223,9 @@ final class Changes {
     KeyValue old = current().find(request.key(), budget);
     try {
       long sum = Math.addExact(old == null ? 0 : number(old), request.delta());
-      draft.put(old, request.key(), Bytes.utf8(Long.toString(sum)), old == null ? 0 : old.lease());
+      Bytes text = Bytes.utf8(Long.toString(sum));
+      beforePut(request.key(), text.length());
+      draft.put(old, request.key(), text, old == null ? 0 : old.lease());
       return new AddResponse(draft.revision(), sum);
     } catch (ArithmeticException | NumberFormatException impossible) {
       throw new KvException(KvError.NO_SUM);

@@ -14,12 +14,13 @@ import dev.balsa.kv.requests.AlarmRequest;
 import dev.balsa.kv.requests.AuthRequest;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.CompactionRequest;
+import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
-import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.QuotaRequest;
+import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TickRequest;
@@ -183,10 +184,10 @@ public final class Commands {
   }
 
   private static boolean hasPut(RequestOp op) {
-    return op instanceof PutRequest
-        || (op instanceof TxnRequest txn
-            && (txn.success().stream().anyMatch(Commands::hasPut)
-                || txn.failure().stream().anyMatch(Commands::hasPut)));
+    return op instanceof TxnRequest txn
+        ? txn.success().stream().anyMatch(Commands::hasPut)
+            || txn.failure().stream().anyMatch(Commands::hasPut)
+        : !(op instanceof RangeRequest || op instanceof DeleteRangeRequest);
   }
 
   /**

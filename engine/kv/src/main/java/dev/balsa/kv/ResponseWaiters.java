@@ -1,7 +1,9 @@
 package dev.balsa.kv;
 
+import dev.balsa.kv.responses.AddResponse;
 import dev.balsa.kv.responses.DeleteRangeResponse;
 import dev.balsa.kv.responses.PutResponse;
+import dev.balsa.kv.responses.PutSequentialResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.TxnResponse;
@@ -57,6 +59,8 @@ public final class ResponseWaiters {
   private static ResponseOp withoutPairs(ResponseOp response) {
     return switch (response) {
       case PutResponse put -> new PutResponse(put.revision(), null);
+      case PutSequentialResponse put -> put;
+      case AddResponse add -> add;
       case RangeResponse range ->
           new RangeResponse(range.revision(), List.of(), range.more(), range.count());
       case DeleteRangeResponse delete ->

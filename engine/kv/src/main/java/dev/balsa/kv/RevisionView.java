@@ -25,7 +25,7 @@ record RevisionView(StoreView store, KeyIndex tree, long pastRevision) {
   private static final int CHANGED_KEYS_LOOKUPS = 3;
 
   /** The lookups for finding a key by its rank, which is a search of searches. */
-  private static final int RANK_LOOKUPS = 16;
+  static final int RANK_LOOKUPS = 16;
 
   @Nullable KeyValue find(Bytes key, RequestBudget budget) {
     budget.lookUp(key, 1);

@@ -137,6 +137,13 @@ final class KeyScript {
     log.add("many leases", new LeaseGrantRequest(8, 60), little);
     log.add("many keys of a lease", put.withLease(7), little);
     log.add("large deletion", new DeleteRangeRequest(A, KeyRange.NO_END, false), little);
+    var prepend = new PutSequentialRequest(utf8("p/"), NONE, true);
+    var add = new AddRequest(utf8("p"), 1);
+    var append = new PutSequentialRequest(utf8("r/"), NONE);
+    log.add(
+        "blind writes",
+        new TxnRequest(List.of(), List.of(prepend, prepend, append, add), List.of()));
+    log.add("add twice", new TxnRequest(List.of(), List.of(add, add), List.of()));
   }
 
   static void addControl(Script log) {

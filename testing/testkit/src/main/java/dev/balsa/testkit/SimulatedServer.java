@@ -12,6 +12,7 @@ import dev.balsa.kv.Commands;
 import dev.balsa.kv.RequestBudget;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.codec.Origin;
+import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.KvError;
@@ -19,6 +20,7 @@ import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
@@ -83,7 +85,8 @@ final class SimulatedServer {
           // As in etcd, a transaction without ranges counts as serializable.
           view(txn.isSerializable() || (txn.success().isEmpty() && txn.failure().isEmpty()))
               .thenApply(view -> view.txn(txn, RequestBudget.unlimited()));
-      case RequestOp op -> write(op);
+      case RequestOp op when !(op instanceof AddRequest || op instanceof PutSequentialRequest) ->
+          write(op);
       case LeaseGrantRequest grant -> write(grant);
       case LeaseRevokeRequest revoke -> write(revoke);
       case CompactionRequest compaction -> write(compaction);

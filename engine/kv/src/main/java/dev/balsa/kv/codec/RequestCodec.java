@@ -27,6 +27,7 @@ public final class RequestCodec {
   private static final int ADD = 6;
   private static final int CONTROL = 7;
   private static final int TAKE = 8;
+  private static final int PUT_DESCENDING = 9;
 
   private RequestCodec() {}
 
@@ -54,7 +55,7 @@ public final class RequestCodec {
         out.octet(flags(put.prevKv(), put.ignoreValue(), put.ignoreLease()));
       }
       case PutSequentialRequest put -> {
-        out.octet(PUT_SEQUENTIAL);
+        out.octet(put.descending() ? PUT_DESCENDING : PUT_SEQUENTIAL);
         out.bytes(put.prefix());
         out.bytes(put.value());
       }
@@ -93,14 +94,12 @@ public final class RequestCodec {
   public static Request read(ByteReader in) {
     int type = in.octet("type");
     return switch (type) {
-      case PUT_SEQUENTIAL -> new PutSequentialRequest(in.bytes("prefix"), in.bytes("value"));
       case TAKE ->
           new TakeRequest(
               in.bytes("prefix"),
               in.bytes("marker prefix"),
               in.anyLong("lease"),
               in.bytes("holder"));
-      case ADD -> new AddRequest(in.bytes("key"), in.anyLong("delta"));
       case CONTROL -> ControlCodec.readRequest(in);
       default -> readOp(type, in, 1);
     };
@@ -109,6 +108,9 @@ public final class RequestCodec {
   private static RequestOp readOp(int type, ByteReader in, int depth) {
     return switch (type) {
       case PUT -> readPut(in);
+      case PUT_SEQUENTIAL, PUT_DESCENDING ->
+          new PutSequentialRequest(in.bytes("prefix"), in.bytes("value"), type == PUT_DESCENDING);
+      case ADD -> new AddRequest(in.bytes("key"), in.anyLong("delta"));
       case RANGE -> readRange(in);
       case DELETE_RANGE ->
           new DeleteRangeRequest(in.bytes("key"), in.bytes("rangeEnd"), has(flags(in, 1), 0));

@@ -123,8 +123,6 @@ public final class ResponseCodec {
   public static Response read(ByteReader in) {
     int type = in.octet("type");
     return switch (type) {
-      case PUT_SEQUENTIAL -> new PutSequentialResponse(in.varint("revision"), in.bytes("key"));
-      case ADD -> new AddResponse(in.varint("revision"), in.anyLong("sum"));
       case ERROR -> new ErrorResponse(KvError.of(in.varint("error")));
       case CONTROL -> ControlCodec.readResponse(in);
       default -> readOp(type, in, 1);
@@ -134,6 +132,8 @@ public final class ResponseCodec {
   private static ResponseOp readOp(int type, ByteReader in, int depth) {
     return switch (type) {
       case PUT -> readPut(in);
+      case PUT_SEQUENTIAL -> new PutSequentialResponse(in.varint("revision"), in.bytes("key"));
+      case ADD -> new AddResponse(in.varint("revision"), in.anyLong("sum"));
       case RANGE ->
           new RangeResponse(
               in.varint("revision"),

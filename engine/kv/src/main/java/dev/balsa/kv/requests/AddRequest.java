@@ -11,4 +11,4 @@ import dev.balsa.core.Bytes;
  * @param key the key; not empty
  * @param delta the amount to add; may be negative or 0
  */
-public record AddRequest(Bytes key, long delta) implements Request {}
+public record AddRequest(Bytes key, long delta) implements RequestOp {}

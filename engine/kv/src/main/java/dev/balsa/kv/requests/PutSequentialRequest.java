@@ -1,7 +1,11 @@
 package dev.balsa.kv.requests;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.RangeRequest.SortOrder;
+import dev.balsa.kv.requests.RangeRequest.SortTarget;
 import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Appends a value under a prefix. The key is the prefix followed by the next sequence number in
@@ -15,13 +19,48 @@ import java.util.Arrays;
  *
  * @param prefix the prefix; not empty
  * @param value the value, which may be empty
+ * @param descending whether the numbers instead start at {@link #NUMBER_MAX} and decrease, so that
+ *     the new key is the first one
  */
-public record PutSequentialRequest(Bytes prefix, Bytes value) implements Request {
+public record PutSequentialRequest(Bytes prefix, Bytes value, boolean descending)
+    implements RequestOp {
   /** The number of digits in a sequence number. */
   public static final int DIGITS = 16;
 
   /** The maximum sequence number. */
   public static final long NUMBER_MAX = 9_999_999_999_999_999L;
+
+  /** Creates a request that adds a last key. */
+  public PutSequentialRequest(Bytes prefix, Bytes value) {
+    this(prefix, value, false);
+  }
+
+  /** Returns the read of the existing key that the new one will be next to. */
+  public RangeRequest neighbor() {
+    KeyRange keys = numbered(prefix);
+    // etcd loads the whole range to sort it, unless the order is left unspecified.
+    return RangeRequest.range(keys.from(), Objects.requireNonNull(keys.to()))
+        .sorted(SortTarget.KEY, descending ? SortOrder.NONE : SortOrder.DESCEND)
+        .withLimit(1)
+        .withoutValues();
+  }
+
+  /**
+   * Returns the key that this request writes.
+   *
+   * @param neighbor the key that {@link #neighbor} finds, or null if there is none
+   * @throws KvException if no number is left
+   */
+  public Bytes keyNextTo(@Nullable Bytes neighbor) {
+    long number = descending ? NUMBER_MAX : 1;
+    if (neighbor != null) {
+      number = numberAbove(prefix, neighbor) - (descending ? 2 : 0);
+    }
+    if (number < 1 || number > NUMBER_MAX) {
+      throw new KvException(KvError.SEQUENCE_EXHAUSTED);
+    }
+    return key(prefix, number);
+  }
 
   /** Returns the range of the numbered keys under a prefix. */
   public static KeyRange numbered(Bytes prefix) {

@@ -129,6 +129,24 @@ public record RangeRequest(
         maxCreateRevision);
   }
 
+  /** Returns a copy that omits the values. */
+  public RangeRequest withoutValues() {
+    return new RangeRequest(
+        key,
+        rangeEnd,
+        limit,
+        revision,
+        sortOrder,
+        sortTarget,
+        serializable,
+        true,
+        countOnly,
+        minModRevision,
+        maxModRevision,
+        minCreateRevision,
+        maxCreateRevision);
+  }
+
   /** Returns a serializable copy, which is served from the member's local state. */
   public RangeRequest local() {
     return new RangeRequest(

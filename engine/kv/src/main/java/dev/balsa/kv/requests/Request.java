@@ -1,5 +1,4 @@
 package dev.balsa.kv.requests;
 
 /** A client's request to the store. */
-public sealed interface Request
-    permits RequestOp, PutSequentialRequest, AddRequest, TakeRequest, ControlRequest {}
+public sealed interface Request permits RequestOp, TakeRequest, ControlRequest {}

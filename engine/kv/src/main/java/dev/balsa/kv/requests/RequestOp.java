@@ -1,5 +1,13 @@
 package dev.balsa.kv.requests;
 
-/** A request that may also appear in a transaction, equivalent to etcd's {@code RequestOp}. */
+/**
+ * A request that may also appear in a transaction. These are the kinds of etcd's {@code RequestOp},
+ * plus {@link PutSequentialRequest} and {@link AddRequest}.
+ */
 public sealed interface RequestOp extends Request
-    permits PutRequest, RangeRequest, DeleteRangeRequest, TxnRequest {}
+    permits PutRequest,
+        RangeRequest,
+        DeleteRangeRequest,
+        TxnRequest,
+        PutSequentialRequest,
+        AddRequest {}

@@ -8,4 +8,4 @@ import dev.balsa.kv.requests.AddRequest;
  * @param revision the revision of the write
  * @param sum the new value
  */
-public record AddResponse(long revision, long sum) implements Response {}
+public record AddResponse(long revision, long sum) implements ResponseOp {}

@@ -9,4 +9,4 @@ import dev.balsa.kv.requests.PutSequentialRequest;
  * @param revision the revision of the write
  * @param key the key that was written
  */
-public record PutSequentialResponse(long revision, Bytes key) implements Response {}
+public record PutSequentialResponse(long revision, Bytes key) implements ResponseOp {}

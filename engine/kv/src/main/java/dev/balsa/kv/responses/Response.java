@@ -4,8 +4,7 @@ import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.Request;
 
 /** The response to a {@link Request}. */
-public sealed interface Response
-    permits ResponseOp, PutSequentialResponse, AddResponse, ControlResponse, ErrorResponse {
+public sealed interface Response permits ResponseOp, ControlResponse, ErrorResponse {
   /**
    * Casts this response to the expected type.
    *

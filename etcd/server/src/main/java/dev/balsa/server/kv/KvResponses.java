@@ -67,6 +67,7 @@ final class KvResponses {
               PREV_KVS_FIELD_NUMBER,
               delete.prevKvs());
       case TxnResponse txn -> txn(txn, header);
+      default -> throw new IllegalArgumentException("not part of etcd's API: " + response);
     };
   }
 
@@ -108,6 +109,7 @@ final class KvResponses {
           case RangeResponse _ -> RESPONSE_RANGE_FIELD_NUMBER;
           case DeleteRangeResponse _ -> RESPONSE_DELETE_RANGE_FIELD_NUMBER;
           case TxnResponse _ -> RESPONSE_TXN_FIELD_NUMBER;
+          default -> throw new IllegalArgumentException("not part of etcd's API: " + response);
         };
     long revision = response instanceof TxnResponse ? 0 : response.revision();
     ResponseHeader header = ResponseHeader.newBuilder().setRevision(revision).build();

@@ -80,6 +80,7 @@ final class EtcdRequests {
       case PutRequest put -> message.setRequestPut(put(put));
       case DeleteRangeRequest delete -> message.setRequestDeleteRange(deleteRange(delete));
       case TxnRequest txn -> message.setRequestTxn(txn(txn));
+      default -> throw new IllegalArgumentException("not part of etcd's API: " + op);
     };
   }
 

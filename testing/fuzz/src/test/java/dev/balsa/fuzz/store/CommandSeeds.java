@@ -69,6 +69,10 @@ final class CommandSeeds {
             new LeaseGrantRequest(2, 2),
             PUT.withLease(1),
             new PutSequentialRequest(PREFIX, A),
+            new TxnRequest(
+                List.of(),
+                List.of(new PutSequentialRequest(B, A, true), new AddRequest(PREFIX, 1)),
+                List.of()),
             new TakeRequest(PREFIX, B, 2, A),
             new LeaseRenewRequest(List.of(1L)),
             new TickRequest(0, 250),
