@@ -41,7 +41,7 @@ public class Invoices {
   long create() throws IOException, InterruptedException {
     try (Hold hold = lock.acquire()) {
       write(hold, "begin invoice");
-      long number = numbers.add(1);
+      long number = numbers.addAndGet(1);
       write(hold, "end invoice " + number);
       return number;
     }

@@ -234,7 +234,7 @@ class MachineTest {
       var words = balsa.machine(Words.class);
       assertThatThrownBy(() -> words.read(machine -> balsa.counter("c").get()))
           .isInstanceOf(IllegalStateException.class);
-      assertThatThrownBy(() -> words.read(machine -> balsa.counter("c").addAsync(1).join()))
+      assertThatThrownBy(() -> words.read(machine -> balsa.counter("c").addAndGetAsync(1).join()))
           .isInstanceOf(IllegalStateException.class);
       assertThat(add(balsa, "a")).isEqualTo(1);
     }

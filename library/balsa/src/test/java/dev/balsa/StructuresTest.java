@@ -66,8 +66,8 @@ class StructuresTest {
       }
     }
     assertThat(keys("point")).containsExactly("point={\"x\":3,\"y\":7}");
-    assertThat(members.get(2).value("point", Point.class).clear()).isTrue();
-    assertThat(members.get(3).value("point", Point.class).clear()).isFalse();
+    members.get(2).value("point", Point.class).clear();
+    members.get(3).value("point", Point.class).clear();
     assertThat(members.get(1).value("point", Point.class).get()).isNull();
   }
 
@@ -138,7 +138,7 @@ class StructuresTest {
     assertThat(map.compute("c", n -> null)).isNull();
     assertThat(map.remove("c")).isFalse();
     assertThat(map.remove("b")).isTrue();
-    assertThat(same.clear()).isEqualTo(2);
+    same.clear();
     assertThat(map.all()).isEmpty();
   }
 
@@ -186,7 +186,7 @@ class StructuresTest {
     assertThat(list.pollLast()).isEqualTo("by 3");
     assertThat(list.pollFirst()).isEqualTo("by 1");
     assertThat(list.size()).isEqualTo(1);
-    assertThat(list.clear()).isEqualTo(1);
+    list.clear();
     assertThat(list.pollFirst()).isNull();
     assertThat(list.pollLast()).isNull();
     assertThat(list.peekFirst()).isNull();

@@ -2,13 +2,14 @@ package dev.balsa.recipes;
 
 import dev.balsa.exception.RejectedException;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A 64-bit counter that all members and clients of a cluster share. Its initial value is 0.
  *
  * {@snippet :
  * DistributedCounter hits = balsa.counter("hits");
- * long total = hits.add(1);
+ * long total = hits.addAndGet(1);
  * }
  *
  * <p>Instances are thread-safe. The {@linkplain dev.balsa.recipes package documentation} describes
@@ -16,22 +17,40 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface DistributedCounter {
   /**
-   * Atomically adds to the counter.
+   * Atomically adds to the counter. In a transaction, this method does not read the counter, so it
+   * does not conflict with other writers, unless the server is etcd.
+   *
+   * @param delta the amount, which may be negative
+   * @throws RejectedException with the reason {@code FAILED_PRECONDITION} if the sum overflows or
+   *     the stored value is not a number; in a transaction, the commit may throw it instead
+   */
+  void add(long delta);
+
+  /**
+   * Starts {@link #add} without waiting for it.
+   *
+   * @param delta the amount, which may be negative
+   * @return a future that completes when the amount has been added
+   */
+  CompletableFuture<@Nullable Void> addAsync(long delta);
+
+  /**
+   * Atomically adds to the counter and returns the sum. In a transaction, this counts as a read.
    *
    * @param delta the amount, which may be negative
    * @return the new value
    * @throws RejectedException with the reason {@code FAILED_PRECONDITION} if the sum overflows or
    *     the stored value is not a number
    */
-  long add(long delta);
+  long addAndGet(long delta);
 
   /**
-   * Starts {@link #add} without waiting for it.
+   * Starts {@link #addAndGet} without waiting for it.
    *
    * @param delta the amount, which may be negative
    * @return a future for the result
    */
-  CompletableFuture<Long> addAsync(long delta);
+  CompletableFuture<Long> addAndGetAsync(long delta);
 
   /** {@return the current value} */
   long get();
@@ -52,12 +71,8 @@ public interface DistributedCounter {
    */
   boolean compareAndSet(long expected, long update);
 
-  /**
-   * Deletes the counter from the cluster, which resets it to 0.
-   *
-   * @return whether the counter existed
-   */
-  boolean clear();
+  /** Deletes the counter from the cluster, which resets it to 0. */
+  void clear();
 
   /**
    * Returns a view of this counter whose reads and writes are part of a transaction.

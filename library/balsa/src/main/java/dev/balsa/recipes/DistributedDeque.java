@@ -96,19 +96,15 @@ public interface DistributedDeque<T> {
    */
   CompletableFuture<Long> sizeAsync();
 
-  /**
-   * Atomically removes all elements. An empty deque uses no space in the cluster.
-   *
-   * @return the number of removed elements
-   */
-  long clear();
+  /** Atomically removes all elements. An empty deque uses no space in the cluster. */
+  void clear();
 
   /**
    * Starts {@link #clear} without waiting for it.
    *
    * @return a future for the result
    */
-  CompletableFuture<Long> clearAsync();
+  CompletableFuture<@Nullable Void> clearAsync();
 
   /**
    * Reads all elements from this process's memory. The result may be arbitrarily stale.

@@ -193,6 +193,8 @@ public interface DistributedMap<K, V> {
    * Reads all entries in one request. Use {@link #page} for a large map.
    *
    * @return an unmodifiable snapshot, in key order
+   * @throws RejectedException with the reason {@code TOO_LARGE} if the entries exceed the
+   *     {@linkplain dev.balsa.recipes budget of a read}
    */
   Map<K, V> all();
 
@@ -203,7 +205,7 @@ public interface DistributedMap<K, V> {
    */
   CompletableFuture<Map<K, V>> allAsync();
 
-  /** {@return an unmodifiable snapshot of all keys, in order} */
+  /** {@return an unmodifiable snapshot of all keys, in order, without reading the values} */
   Set<K> keys();
 
   /**
@@ -214,7 +216,8 @@ public interface DistributedMap<K, V> {
   CompletableFuture<Set<K>> keysAsync();
 
   /**
-   * Starts reading a snapshot of all entries in pages.
+   * Starts reading a snapshot of all entries in pages. A page has fewer entries than the limit if
+   * they would exceed the {@linkplain dev.balsa.recipes budget of a read}.
    *
    * @param limit the maximum number of entries per page; at least 1
    * @return the first page
@@ -252,19 +255,15 @@ public interface DistributedMap<K, V> {
    */
   CompletableFuture<Long> sizeAsync();
 
-  /**
-   * Atomically removes all entries. An empty map uses no space in the cluster.
-   *
-   * @return the number of removed entries
-   */
-  long clear();
+  /** Atomically removes all entries. An empty map uses no space in the cluster. */
+  void clear();
 
   /**
    * Starts {@link #clear} without waiting for it.
    *
    * @return a future for the result
    */
-  CompletableFuture<Long> clearAsync();
+  CompletableFuture<@Nullable Void> clearAsync();
 
   /**
    * Reads the value of a key from this process's memory. The result may be arbitrarily stale.

@@ -81,8 +81,8 @@ public interface DistributedQueue<T> {
 
   /**
    * Returns an unbounded view of the available elements, which excludes those that are being
-   * delivered or are delayed. Its removals are at most once, like {@link #take}. Its iterators
-   * traverse a snapshot, and its bulk operations are not atomic.
+   * delivered or are delayed. Its removals are at most once, like {@link #take}. Its iterators are
+   * weakly consistent and read in pages, and its bulk operations are not atomic.
    *
    * @return the view
    */

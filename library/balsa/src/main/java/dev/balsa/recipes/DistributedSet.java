@@ -50,12 +50,8 @@ public interface DistributedSet<T> {
   /** {@return the number of elements} */
   long size();
 
-  /**
-   * Atomically removes all elements. An empty set uses no space in the cluster.
-   *
-   * @return the number of removed elements
-   */
-  long clear();
+  /** Atomically removes all elements. An empty set uses no space in the cluster. */
+  void clear();
 
   /**
    * Returns a view of this set as a {@link Set}. Its methods block and throw like those of this

@@ -70,19 +70,15 @@ public interface DistributedValue<T> {
    */
   @Nullable T update(UnaryOperator<@Nullable T> function);
 
-  /**
-   * Deletes the value.
-   *
-   * @return whether there was a value
-   */
-  boolean clear();
+  /** Deletes the value. */
+  void clear();
 
   /**
    * Starts {@link #clear} without waiting for it.
    *
    * @return a future for the result
    */
-  CompletableFuture<Boolean> clearAsync();
+  CompletableFuture<@Nullable Void> clearAsync();
 
   /**
    * Returns a view of this value whose reads and writes are part of a transaction.

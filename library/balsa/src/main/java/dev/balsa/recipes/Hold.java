@@ -15,7 +15,7 @@ import dev.balsa.exception.LockLostException;
  * try (Hold hold = balsa.lock("report").acquire()) {
  *   balsa.transaction(tx -> {
  *     tx.require(hold);
- *     return balsa.counter("reports").within(tx).add(1);
+ *     return balsa.counter("reports").within(tx).addAndGet(1);
  *   });
  * }
  * }

@@ -26,8 +26,6 @@ public interface IdGenerator {
   /**
    * Deletes the generator's state from the cluster. IDs then start at 1 again, so call this method
    * only when no process uses the generator or its IDs.
-   *
-   * @return whether the state existed
    */
-  boolean clear();
+  void clear();
 }

@@ -36,8 +36,9 @@ public sealed interface MapChange<K, V> {
   record Remove<K, V>(long revision, K key, V before) implements MapChange<K, V> {}
 
   /**
-   * Reports that changes may be missing, because they were compacted or cannot be decoded. The
-   * application should read the map again. The listener continues with later changes.
+   * Reports that changes may be missing, because they were compacted, cannot be decoded, or exceed
+   * 32 MiB in one revision. The application should read the map again. The listener continues with
+   * later changes.
    *
    * @param <K> the type of the keys
    * @param <V> the type of the values

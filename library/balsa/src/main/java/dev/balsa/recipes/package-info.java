@@ -9,6 +9,14 @@
  * A method whose name ends in {@code Async} returns without waiting, and its callbacks may block.
  * Asynchronous writes to the same key take effect in call order.
  *
+ * <p>Every read has a budget. A client receives at most 32 MiB or 250,000 keys in one read, and a
+ * member at most a sixth of its heap, but between 16 and 256 MiB. The reads of a transaction may
+ * total 32 MiB. A larger read fails with the reason {@code TOO_LARGE}. Pages and the iterators of
+ * views stay within the budget for a structure of any size.
+ *
+ * <p>In a transaction, a write that returns no result does not conflict with other writers. With
+ * etcd, additions to a counter, deque or queue are the exception.
+ *
  * <p>Unless otherwise noted, a null argument causes a {@link java.lang.NullPointerException}. Any
  * request may fail with a {@link dev.balsa.exception.RejectedException}, if it had no effect, or
  * with an {@link dev.balsa.exception.UnknownOutcomeException}, if it may have had one. A thread

@@ -68,7 +68,7 @@ class BalsaTracingTest {
             });
     DistributedCounter hits = traced(cluster.member(1)).counter("hits");
 
-    assertThat(hits.add(2)).isEqualTo(2);
+    assertThat(hits.addAndGet(2)).isEqualTo(2);
     assertThat(hits.get()).isEqualTo(2);
 
     assertThat(TELEMETRY.getSpans()).extracting(SpanData::getName).containsExactly("Add", "Read");

@@ -109,7 +109,7 @@ class BalsaServerTest extends ContractSuite {
     List<Long> sums = new ArrayList<>();
     while (!stop.get()) {
       List<CompletableFuture<Long>> batch =
-          Stream.generate(() -> counter.addAsync(1)).limit(8).toList();
+          Stream.generate(() -> counter.addAndGetAsync(1)).limit(8).toList();
       batch.forEach(sum -> sums.add(sum.join()));
     }
     return sums;

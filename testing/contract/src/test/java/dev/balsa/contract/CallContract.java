@@ -34,7 +34,7 @@ interface CallContract extends Deployment {
   default void asynchronousWritesToOneKeyApplyInCallOrder() {
     DistributedCounter counter = first().counter(newName());
     List<CompletableFuture<Long>> sums =
-        IntStream.range(0, 50).mapToObj(_ -> counter.addAsync(1)).toList();
+        IntStream.range(0, 50).mapToObj(_ -> counter.addAndGetAsync(1)).toList();
     assertThat(sums.stream().map(CompletableFuture::join)).isSorted().endsWith(50L);
   }
 
@@ -100,7 +100,7 @@ interface CallContract extends Deployment {
   @Test
   default void asyncRunsBlockingCall() throws Exception {
     DistributedCounter counter = first().counter(newName());
-    assertThat(Await.result(first().async(() -> counter.add(2)))).isEqualTo(2);
+    assertThat(Await.result(first().async(() -> counter.addAndGet(2)))).isEqualTo(2);
   }
 
   @Test
@@ -114,7 +114,8 @@ interface CallContract extends Deployment {
     DistributedCounter between = first().counter(newName());
     List<CompletableFuture<Long>> balances =
         IntStream.range(0, 20)
-            .mapToObj(_ -> ledger.applyAsync(1L).thenCombine(between.addAsync(1), (sum, _) -> sum))
+            .mapToObj(
+                _ -> ledger.applyAsync(1L).thenCombine(between.addAndGetAsync(1), (sum, _) -> sum))
             .toList();
     assertThat(balances.stream().map(CompletableFuture::join)).isSorted().endsWith(start + 20);
     assertThat(second().machine("Ledger", Long.class, Long.class).apply(5L)).isEqualTo(start + 25);
@@ -127,6 +128,6 @@ interface CallContract extends Deployment {
     assertRejected(
         Reason.UNSUPPORTED,
         () -> first().machine("Ledger", Purchase.class, Long.class).apply(new Purchase("tea", 1)));
-    assertThat(first().counter(newName()).add(1)).isEqualTo(1);
+    assertThat(first().counter(newName()).addAndGet(1)).isEqualTo(1);
   }
 }

@@ -55,7 +55,7 @@ class ClientPortTest extends ContractSuite {
     enableAuthentication(
         port, "/lease/", "/counter/a", "/queue/a/", "/taken/a/", "/lock/a/", "/machine/Ledger");
     try (Balsa ann = client(List.of(port)).credentials("ann", PASSWORD).connect()) {
-      assertThat(ann.counter("a").add(1)).isEqualTo(1);
+      assertThat(ann.counter("a").addAndGet(1)).isEqualTo(1);
       assertRejected(Reason.PERMISSION_DENIED, () -> ann.counter("b").add(1));
       assertRejected(Reason.PERMISSION_DENIED, () -> ann.counter("b").get());
       assertRejected(Reason.PERMISSION_DENIED, () -> ann.lock("b").acquire());
@@ -79,7 +79,7 @@ class ClientPortTest extends ContractSuite {
     try (var port = ClientPort.openInsecurePlaintext(member, new InetSocketAddress(0));
         Balsa client = client(List.of(port.address())).connect()) {
       assertThat(port.address().getAddress().isAnyLocalAddress()).isTrue();
-      assertThat(client.counter(Deployment.newName()).add(1)).isEqualTo(1);
+      assertThat(client.counter(Deployment.newName()).addAndGet(1)).isEqualTo(1);
     }
   }
 

@@ -59,7 +59,13 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ContractSuite
-    implements DataContract, MapContract, TransactionContract, LockContract, CallContract {
+    implements DataContract,
+        MapContract,
+        TransactionContract,
+        LargeDataContract,
+        BusyNeighborContract,
+        LockContract,
+        CallContract {
   static final TestConfiguration CONFIGURATION = TestConfiguration.CURRENT;
   static final String PASSWORD = "secret";
 
@@ -247,10 +253,13 @@ abstract class ContractSuite
   }
 
   private MemberBuilder builder(int id) {
-    MemberConfig config = MemberConfig.at("localhost:1");
+    // The memory quota is also the budget of a read.
+    MemberSettings settings =
+        MemberSettings.DEFAULT.with(MemberSettings.DEFAULT.store().withMemoryQuotaBytes(16 << 20));
+    MemberConfig config = MemberConfig.at("localhost:1").settings(settings);
     if (CONFIGURATION.tables()) {
       var memory = new StoreMemory(0, TinyTables.CACHE_BYTES, TinyTables.SPILL_BYTES);
-      config = config.settings(MemberSettings.DEFAULT.with(memory));
+      config = config.settings(settings.with(memory));
     }
     if (CONFIGURATION.upgraded()) {
       config = config.build(new Build(Build.current().version(), ClusterLevel.TEST));

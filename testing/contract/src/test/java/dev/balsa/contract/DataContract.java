@@ -32,8 +32,11 @@ interface DataContract extends Deployment {
     assertThat(other.getAsync().join()).isEqualTo(tea);
     assertThat(other.update(_ -> List.of())).isEmpty();
     Await.until("the local copy is current", () -> List.of().equals(value.local().value()));
-    assertThat(value.clear()).isTrue();
-    assertThat(other.clearAsync().join()).isFalse();
+    value.clear();
+    assertThat(other.get()).isNull();
+    value.set(List.of());
+    other.clearAsync().join();
+    assertThat(value.get()).isNull();
   }
 
   @Test
@@ -41,20 +44,20 @@ interface DataContract extends Deployment {
     String name = newName();
     DistributedCounter counter = first().counter(name);
     assertThat(counter.get()).isZero();
-    assertThat(counter.add(-3)).isEqualTo(-3);
+    assertThat(counter.addAndGet(-3)).isEqualTo(-3);
     assertThat(second().counter(name).compareAndSet(-3, 10)).isTrue();
     assertThat(counter.compareAndSet(-3, 11)).isFalse();
     counter.set(Long.MAX_VALUE);
     assertRejected(Reason.FAILED_PRECONDITION, () -> counter.add(1));
     assertThat(counter.get()).isEqualTo(Long.MAX_VALUE);
-    assertThat(counter.clear()).isTrue();
+    counter.clear();
     assertThat(counter.get()).isZero();
   }
 
   @Test
   default void contendedCounterReturnsEachSumOnce() throws Exception {
     String name = newName();
-    assertThat(contend(balsa -> balsa.counter(name).add(1)))
+    assertThat(contend(balsa -> balsa.counter(name).addAndGet(1)))
         .containsExactlyInAnyOrderElementsOf(LongStream.rangeClosed(1, 40).boxed().toList());
   }
 
@@ -77,7 +80,7 @@ interface DataContract extends Deployment {
     assertThat(set.contains("c")).isFalse();
     assertThat(view).isEqualTo(set.all()).containsExactlyInAnyOrder("", "a", "b");
     assertThat(view.removeIf("a"::equals)).isTrue();
-    assertThat(set.clear()).isEqualTo(2);
+    set.clear();
     assertThat(set.size()).isZero();
   }
 
@@ -98,7 +101,8 @@ interface DataContract extends Deployment {
     assertThat(deque.pollFirst()).isEqualTo(1);
     assertThat(deque.pollLast()).isEqualTo(4);
     Await.until("the local copy is current", () -> other.local().value().equals(List.of(2, 3)));
-    assertThat(deque.clear()).isEqualTo(2);
+    deque.clear();
+    assertThat(other.size()).isZero();
   }
 
   @Test

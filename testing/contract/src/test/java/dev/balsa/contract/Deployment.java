@@ -32,6 +32,8 @@ interface Deployment {
     ORDER_ACROSS_KEYS,
     /** Transactions of 128 operations. On etcd, the comparison of the epoch key takes one. */
     FULL_TRANSACTIONS,
+    /** Appends and additions in a transaction that do not depend on a read. etcd lacks them. */
+    APPENDS_IN_TRANSACTIONS,
     /** State machines, which the members must embed. */
     MACHINES
   }

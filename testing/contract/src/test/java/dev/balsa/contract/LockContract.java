@@ -229,7 +229,7 @@ interface LockContract extends Deployment {
       first()
           .transaction(tx -> {
             tx.done(delivery);
-            return first().counter(name).within(tx).add(1);
+            return first().counter(name).within(tx).addAndGet(1);
           });
     }
     assertThat(other.size()).isZero();

@@ -60,7 +60,8 @@ interface MapContract extends Deployment {
     assertThat(other.pageAfter("k224", 5).entries()).containsOnlyKeys("k225", "k226");
 
     MapPage<String, Integer> page = other.pageWithPrefix("k10", 6);
-    assertThat(map.clear()).isEqualTo(127);
+    assertThat(map.size()).isEqualTo(127);
+    map.clear();
     assertThat(page.entries()).hasSize(6);
     assertThat(page.next().entries()).containsOnlyKeys("k106", "k107", "k108", "k109");
     assertThat(page.next().hasNext()).isFalse();
@@ -144,7 +145,8 @@ interface MapContract extends Deployment {
     assertThat(map.all()).hasSize(5);
     AtomicInteger removed = new AtomicInteger();
     try (var _ = map.listen(_ -> removed.incrementAndGet())) {
-      assertThat(map.clear()).isEqualTo(5);
+      assertThat(map.size()).isEqualTo(5);
+      map.clear();
       Await.until("all removals are reported", () -> removed.get() == 5);
     }
   }

@@ -48,8 +48,8 @@ interface TransactionContract extends Deployment {
     List<Long> totals =
         contend(balsa ->
             balsa.transaction(tx ->
-                balsa.counter(name + "from").within(tx).add(-1)
-                    + balsa.counter(name + "to").within(tx).add(1)));
+                balsa.counter(name + "from").within(tx).addAndGet(-1)
+                    + balsa.counter(name + "to").within(tx).addAndGet(1)));
     assertThat(totals).containsOnly(0L);
     assertThat(first().counter(name + "to").get()).isEqualTo(40);
   }
@@ -102,7 +102,8 @@ interface TransactionContract extends Deployment {
     DistributedCounter inside = first().counter(newName());
     DistributedCounter outside = first().counter(newName());
     assertThatIllegalStateException()
-        .isThrownBy(() -> first().transaction(tx -> inside.within(tx).add(1) + outside.add(1)));
+        .isThrownBy(
+            () -> first().transaction(tx -> inside.within(tx).addAndGet(1) + outside.addAndGet(1)));
     assertThat(inside.get()).isZero();
     assertThat(outside.get()).isZero();
   }
@@ -117,7 +118,7 @@ interface TransactionContract extends Deployment {
             first()
                 .transaction(tx -> {
                   tx.require(hold);
-                  return counter.within(tx).add(1);
+                  return counter.within(tx).addAndGet(1);
                 });
     guarded.run();
     hold.close();

@@ -59,8 +59,8 @@ final class RecipesTarget implements FuzzTarget {
               KeyLayout.counter(NAME),
               "=1",
               balsa -> {
-                var _ = balsa.counter(NAME).add(1);
-                var _ = balsa.transaction(txn -> balsa.counter(NAME).within(txn).add(1));
+                var _ = balsa.counter(NAME).addAndGet(1);
+                var _ = balsa.transaction(txn -> balsa.counter(NAME).within(txn).addAndGet(1));
                 var _ = balsa.counter(NAME).get();
               }),
           new Recipe(KeyLayout.ids(NAME), "=1000", balsa -> balsa.ids(NAME).next()),

@@ -65,7 +65,7 @@ final class MemberTest {
       assertThat(member.machine(Ledger.class).apply(new Ledger.Deposit("ann", 100)))
           .contains(2.75 + earlierUses);
       member.raftNode().takeSnapshot().get();
-      assertThat(member.counter("visits").add(1)).isEqualTo(4 + earlierUses);
+      assertThat(member.counter("visits").addAndGet(1)).isEqualTo(4 + earlierUses);
     }
   }
 }

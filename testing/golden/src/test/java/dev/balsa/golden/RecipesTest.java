@@ -88,8 +88,7 @@ final class RecipesTest {
       load((EmbeddedMember) cluster.member(1), cluster);
       Balsa balsa = cluster.client();
       assertThat(balsa.value(NAME, String.class).get()).isEqualTo("text");
-      assertThat(balsa.map(NAME, Long.class).all())
-          .isEqualTo(Map.of("k/1", 1L, "expiring", 2L));
+      assertThat(balsa.map(NAME, Long.class).all()).isEqualTo(Map.of("k/1", 1L, "expiring", 2L));
       assertThat(balsa.deque(NAME, Long.class).all()).containsExactly(1L, 2L);
       assertThat(balsa.counter(NAME).get()).isEqualTo(-3);
       assertThat(balsa.ids(NAME).next()).isGreaterThan(balsa.ids("new").next());

@@ -38,6 +38,6 @@ class CallbackErrorsTest {
               throw new NoClassDefFoundError("on purpose");
             });
 
-    assertThat(cluster.member(1).counter("hits").add(2)).isEqualTo(2);
+    assertThat(cluster.member(1).counter("hits").addAndGet(2)).isEqualTo(2);
   }
 }

@@ -9,6 +9,9 @@ import dev.balsa.BalsaMember;
 import dev.balsa.codec.Codec;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.data.IdBlocks;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.recipes.DistributedMap;
@@ -26,7 +29,7 @@ class StructuresTest {
   void counterAddsAndRejectsOverflow(TestCluster cluster) {
     DistributedCounter hits = cluster.member(1).counter("hits");
     assertThat(hits.get()).isZero();
-    assertThat(hits.add(3)).isEqualTo(3);
+    assertThat(hits.addAndGet(3)).isEqualTo(3);
     assertThat(hits.compareAndSet(2, 9)).isFalse();
     assertThat(hits.compareAndSet(3, 9)).isTrue();
     assertThat(cluster.member(2).counter("hits").get()).isEqualTo(9);
@@ -36,7 +39,7 @@ class StructuresTest {
         .withMessageStartingWith("value is not an integer")
         .withStackTraceContaining("counterAddsAndRejectsOverflow");
     hits.set(-1);
-    assertThat(hits.addAsync(1).join()).isZero();
+    assertThat(hits.addAndGetAsync(1).join()).isZero();
     assertThat(hits.compareAndSet(0, 5)).isTrue();
     assertThat(cluster.member(1).counter("new").compareAndSet(0, 7)).isTrue();
   }
@@ -46,18 +49,26 @@ class StructuresTest {
     Balsa balsa = cluster.member(1);
     String name = "order:42/ann@example.com";
     balsa.value(name, String.class).set("text");
-    assertThat(balsa.counter(name).add(7)).isEqualTo(7);
+    assertThat(balsa.counter(name).addAndGet(7)).isEqualTo(7);
     assertThat(balsa.ids(name).next()).isEqualTo(1);
     balsa.map(name, Long.class).put("a", 1L);
     assertThat(balsa.set(name, String.class).add("a")).isTrue();
     balsa.deque(name, Long.class).addFirst(1L);
 
-    assertThat(balsa.value(name, String.class).clear()).isTrue();
-    assertThat(balsa.counter(name).clear()).isTrue();
-    assertThat(balsa.ids(name).clear()).isTrue();
-    assertThat(balsa.map(name, Long.class).clear()).isEqualTo(1);
-    assertThat(balsa.set(name, String.class).clear()).isEqualTo(1);
-    assertThat(balsa.deque(name, Long.class).clear()).isEqualTo(1);
+    List<Runnable> clears =
+        List.of(
+            balsa.value(name, String.class)::clear,
+            balsa.counter(name)::clear,
+            balsa.ids(name)::clear,
+            balsa.map(name, Long.class)::clear,
+            balsa.set(name, String.class)::clear,
+            balsa.deque(name, Long.class)::clear);
+    RangeRequest all = RangeRequest.range(KeyRange.NO_END, KeyRange.NO_END);
+    int remaining = clears.size();
+    for (Runnable clear : clears) {
+      clear.run();
+      assertThat(((EmbeddedMember) balsa).store().range(all).kvs()).hasSize(--remaining);
+    }
   }
 
   @Test

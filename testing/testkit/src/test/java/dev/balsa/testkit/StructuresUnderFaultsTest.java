@@ -104,7 +104,7 @@ class StructuresUnderFaultsTest {
   @MethodSource("seeds")
   void everyAcknowledgedAdditionCountsOnce(long seed) {
     try (TestCluster cluster = SeededClusters.start(MEMBERS, seed)) {
-      Outcomes outcomes = run(cluster, seed, (balsa, any) -> balsa.counter("hits").add(1));
+      Outcomes outcomes = run(cluster, seed, (balsa, any) -> balsa.counter("hits").addAndGet(1));
       DistributedCounter hits = cluster.member(1).counter("hits");
       assertThat(outcomes.done).as("seed %d", seed).isGreaterThan(100);
       assertThat(hits.get())

@@ -22,7 +22,8 @@ final class Attempt extends ClientStreamTracer {
   }
 
   CallOptions options() {
-    return CallOptions.DEFAULT.withStreamTracerFactory(
+    CallOptions limited = CallOptions.DEFAULT.withMaxInboundMessageSize(rpc.responseBytesMax());
+    return limited.withStreamTracerFactory(
         new Factory() {
           @Override
           public ClientStreamTracer newClientStreamTracer(StreamInfo info, Metadata headers) {

@@ -161,6 +161,13 @@ public final class Rpc<Q extends Message, R extends Message> {
 
   private final MethodDescriptor<Q, R> descriptor;
   private final Predicate<Q> isWrite;
+  private final int responseBytesMax;
+
+  private Rpc(Rpc<Q, R> original, int responseBytesMax) {
+    this.descriptor = original.descriptor;
+    this.isWrite = original.isWrite;
+    this.responseBytesMax = responseBytesMax;
+  }
 
   @SuppressWarnings("unchecked") // A client only writes requests, which needs no prototype.
   private Rpc(String name, MethodType type, R response, Predicate<Q> isWrite) {
@@ -171,6 +178,19 @@ public final class Rpc<Q extends Message, R extends Message> {
             .setFullMethodName(name)
             .build();
     this.isWrite = isWrite;
+    this.responseBytesMax = Integer.MAX_VALUE;
+  }
+
+  /**
+   * Returns the same method with a limit on the encoded size of a response. A call with a larger
+   * one fails with {@code RESOURCE_EXHAUSTED} before the response is received.
+   */
+  public Rpc<Q, R> withResponseBytesMax(int bytes) {
+    return new Rpc<>(this, bytes);
+  }
+
+  int responseBytesMax() {
+    return responseBytesMax;
   }
 
   /**

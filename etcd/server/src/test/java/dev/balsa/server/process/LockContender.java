@@ -45,7 +45,7 @@ final class LockContender {
       command.start().waitFor();
       balsa.transaction(tx -> {
         tx.require(hold);
-        return balsa.counter("guarded").within(tx).add(1);
+        return balsa.counter("guarded").within(tx).addAndGet(1);
       });
     } catch (LockLostException lost) {
       System.out.println("write rejected: " + lost.getMessage());

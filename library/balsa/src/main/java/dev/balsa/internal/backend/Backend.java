@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * a request that the store rejects fails with a {@link dev.balsa.kv.requests.KvException}.
  */
 public interface Backend extends AutoCloseable {
+  /** The maximum size of what a client reads in one request, and a transaction in all. */
+  int READ_BYTES_MAX = 32 << 20;
+
   /**
    * Sends a write, which is applied at most once. Writes to the same key are applied in call order.
    * A write whose outcome is unknown takes effect before any write that is sent after its future
@@ -55,6 +58,14 @@ public interface Backend extends AutoCloseable {
   /** Returns the store of an embedded member, or null for a client, which has to copy keys. */
   default @Nullable Replica replica() {
     return null;
+  }
+
+  /**
+   * Finds out whether a transaction may contain additions and sequential puts, which etcd does not
+   * have.
+   */
+  default CompletableFuture<Boolean> hasExtendedTransactions() {
+    return CompletableFuture.completedFuture(true);
   }
 
   /** Returns the threads and the clock of the application. */

@@ -16,8 +16,9 @@ public interface WatchListener {
   boolean onChanges(List<Change> changes);
 
   /**
-   * Reports that changes up to a revision may have been skipped, because they were compacted or the
-   * cluster was restored. The watch continues after that revision.
+   * Reports that changes up to a revision may have been skipped, because they were compacted, a
+   * revision exceeded {@link Backend#READ_BYTES_MAX}, or the cluster was restored. The watch
+   * continues after that revision.
    */
   void onGap(long revision);
 

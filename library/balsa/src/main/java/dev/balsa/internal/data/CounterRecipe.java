@@ -6,10 +6,12 @@ import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.PendingResult;
 import dev.balsa.internal.requests.StoreRequests;
 import dev.balsa.kv.requests.AddRequest;
+import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.responses.AddResponse;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.Transaction;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@link DistributedCounter}. */
 public final class CounterRecipe implements DistributedCounter {
@@ -22,12 +24,22 @@ public final class CounterRecipe implements DistributedCounter {
   }
 
   @Override
-  public long add(long delta) {
+  public void add(long delta) {
+    requests.writeBlind(new AddRequest(handle.key(), delta)).await();
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> addAsync(long delta) {
+    return requests.writeBlind(new AddRequest(handle.key(), delta)).async();
+  }
+
+  @Override
+  public long addAndGet(long delta) {
     return addition(delta).await();
   }
 
   @Override
-  public CompletableFuture<Long> addAsync(long delta) {
+  public CompletableFuture<Long> addAndGetAsync(long delta) {
     return addition(delta).async();
   }
 
@@ -55,8 +67,8 @@ public final class CounterRecipe implements DistributedCounter {
   }
 
   @Override
-  public boolean clear() {
-    return handle.delete().await();
+  public void clear() {
+    requests.writeBlind(DeleteRangeRequest.of(handle.key())).await();
   }
 
   @Override

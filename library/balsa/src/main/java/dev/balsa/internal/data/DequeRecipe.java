@@ -12,14 +12,11 @@ import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RangeRequest.SortOrder;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
-import dev.balsa.kv.responses.DeleteRangeResponse;
-import dev.balsa.kv.responses.PutSequentialResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.recipes.DistributedDeque;
@@ -34,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class DequeRecipe<T> implements DistributedDeque<T> {
   /*
    * The store numbers appended elements upward from 1. Prepended elements have a '-' before the
-   * number, which sorts before all digits, and are numbered downward from the maximum. Every write
-   * other than an append requires that no key exists beyond the end that it has read.
+   * number, which sorts before all digits, and are numbered downward from the maximum. A removal
+   * requires that no key exists beyond the end that it has read.
    */
 
   private final StoreRequests requests;
@@ -54,22 +51,8 @@ public final class DequeRecipe<T> implements DistributedDeque<T> {
 
   @Override
   public void addFirst(T element) {
-    Bytes value = KeyHandle.encode(codec, element);
-    long deadlineNanos = requests.cluster().deadlineNanos();
-    KeyValue first = KeyHandle.first(requests.range(end(SortOrder.ASCEND)).await());
-    while (true) {
-      long number =
-          first != null && first.key().compareTo(KeyRange.prefixEnd(frontPrefix)) < 0
-              ? Math.max(0, PutSequentialRequest.numberAbove(frontPrefix, first.key()) - 2)
-              : PutSequentialRequest.NUMBER_MAX;
-      Bytes key = PutSequentialRequest.key(frontPrefix, number);
-      List<Compare> isFirst = List.of(KeyHandle.noKeys(frontPrefix, KeyLayout.after(key)));
-      TxnResponse response = attempt(isFirst, PutRequest.of(key, value), SortOrder.ASCEND);
-      if (response.succeeded()) {
-        return;
-      }
-      first = newEnd(response, deadlineNanos);
-    }
+    var request = new PutSequentialRequest(frontPrefix, KeyHandle.encode(codec, element), true);
+    requests.writeBlind(request).await();
   }
 
   @Override
@@ -79,12 +62,12 @@ public final class DequeRecipe<T> implements DistributedDeque<T> {
 
   @Override
   public CompletableFuture<@Nullable Void> addLastAsync(T element) {
-    return appending(element).<@Nullable Void>as(done -> null).async();
+    return appending(element).async();
   }
 
-  private PendingResult<?, PutSequentialResponse> appending(T element) {
+  private PendingResult<?, @Nullable Void> appending(T element) {
     var request = new PutSequentialRequest(prefix, KeyHandle.encode(codec, element));
-    return requests.write(request, PutSequentialResponse.class);
+    return requests.writeBlind(request);
   }
 
   @Override
@@ -171,19 +154,13 @@ public final class DequeRecipe<T> implements DistributedDeque<T> {
   }
 
   @Override
-  public long clear() {
-    return deletion().await();
+  public void clear() {
+    requests.writeBlind(DeleteRangeRequest.prefix(prefix)).await();
   }
 
   @Override
-  public CompletableFuture<Long> clearAsync() {
-    return deletion().async();
-  }
-
-  private PendingResult<?, Long> deletion() {
-    return requests
-        .write(DeleteRangeRequest.prefix(prefix), DeleteRangeResponse.class)
-        .as(DeleteRangeResponse::deleted);
+  public CompletableFuture<@Nullable Void> clearAsync() {
+    return requests.writeBlind(DeleteRangeRequest.prefix(prefix)).async();
   }
 
   @Override

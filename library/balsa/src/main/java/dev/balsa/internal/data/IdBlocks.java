@@ -40,10 +40,9 @@ public final class IdBlocks implements IdGenerator {
   }
 
   @Override
-  public boolean clear() {
-    boolean existed = new CounterRecipe(requests, key).clear();
+  public void clear() {
+    new CounterRecipe(requests, key).clear();
     block.set(new Block(new AtomicLong(), 0));
-    return existed;
   }
 
   private void fetch(Block used) {

@@ -1,5 +1,6 @@
 package dev.balsa.internal.data;
 
+import dev.balsa.internal.requests.RangeIterator;
 import java.util.AbstractSet;
 import java.util.Iterator;
 import java.util.Spliterator;
@@ -39,12 +40,12 @@ final class KeySetView<K, V> extends AbstractSet<K> {
 
   @Override
   public Iterator<K> iterator() {
-    return new MapIterator<>(map, map::key);
+    return map.iterator(map.all.withoutValues(), map::key);
   }
 
   @Override
   public Spliterator<K> spliterator() {
-    return MapIterator.spliterator(iterator(), Spliterator.DISTINCT);
+    return RangeIterator.spliterator(iterator(), Spliterator.DISTINCT);
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.PendingResult;
+import dev.balsa.internal.requests.RangeIterator;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.StoreRequests;
 import dev.balsa.kv.history.Change;
@@ -17,7 +18,6 @@ import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
-import dev.balsa.kv.responses.DeleteRangeResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.recipes.DistributedMap;
@@ -29,6 +29,7 @@ import dev.balsa.recipes.Subscription;
 import dev.balsa.recipes.Transaction;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,6 +40,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -178,12 +180,12 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
 
   @Override
   public Set<K> keys() {
-    return keys(read(all).await());
+    return keys(read(all.withoutValues()).await());
   }
 
   @Override
   public CompletableFuture<Set<K>> keysAsync() {
-    return read(all).as(this::keys).async();
+    return read(all.withoutValues()).as(this::keys).async();
   }
 
   @Override
@@ -208,10 +210,10 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
     return new Page(range.withLimit(limit));
   }
 
-  /** Reads the page after a store key at the current revision, for iterators. */
-  RangeResponse pairsAfter(@Nullable Bytes last, int limit) {
-    Bytes from = last == null ? prefix : KeyLayout.after(last);
-    return read(RangeRequest.range(from, all.rangeEnd()).withLimit(limit)).await();
+  /** Returns an iterator over a range of this map, which supports removal. */
+  <E> Iterator<E> iterator(RangeRequest range, Function<KeyValue, E> element) {
+    return new RangeIterator<>(
+        range, page -> read(page).await(), element, pair -> remove(key(pair)));
   }
 
   private final class Page implements MapPage<K, V> {
@@ -220,16 +222,10 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
     private final @Nullable RangeRequest rest;
 
     Page(RangeRequest range) {
-      RangeResponse response = requests.range(range).await();
+      RangeResponse response = RangeIterator.readPage(range, page -> requests.range(page).await());
       this.entries = MapRecipe.this.entries(response);
       this.revision = range.revision() == 0 ? response.revision() : range.revision();
-      this.rest =
-          response.more()
-              ? RangeRequest.range(
-                      KeyLayout.after(response.kvs().getLast().key()), range.rangeEnd())
-                  .withLimit(range.limit())
-                  .at(revision)
-              : null;
+      this.rest = RangeIterator.rest(range, response);
     }
 
     @Override
@@ -252,7 +248,7 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
       if (rest == null) {
         throw new NoSuchElementException("this is the last page");
       }
-      return new Page(rest);
+      return new Page(rest.at(revision));
     }
   }
 
@@ -267,19 +263,13 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
   }
 
   @Override
-  public long clear() {
-    return deletion().await();
+  public void clear() {
+    requests.writeBlind(DeleteRangeRequest.prefix(prefix)).await();
   }
 
   @Override
-  public CompletableFuture<Long> clearAsync() {
-    return deletion().async();
-  }
-
-  private PendingResult<?, Long> deletion() {
-    return requests
-        .write(DeleteRangeRequest.prefix(prefix), DeleteRangeResponse.class)
-        .as(DeleteRangeResponse::deleted);
+  public CompletableFuture<@Nullable Void> clearAsync() {
+    return requests.writeBlind(DeleteRangeRequest.prefix(prefix)).async();
   }
 
   @Override

@@ -1,11 +1,13 @@
 package dev.balsa.internal.data;
 
 import dev.balsa.exception.CodecException;
+import dev.balsa.internal.requests.RangeIterator;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.Spliterator;
@@ -52,6 +54,12 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, 
   @Override
   public @Nullable V put(K key, V value) {
     return map.entry(key).getAndPut(value);
+  }
+
+  /** Unlike the inherited method, this does not read the previous values. */
+  @Override
+  public void putAll(Map<? extends K, ? extends V> entries) {
+    entries.forEach(map::put);
   }
 
   @Override
@@ -104,12 +112,12 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, 
   private final class Values extends AbstractCollection<V> {
     @Override
     public Iterator<V> iterator() {
-      return new MapIterator<>(map, map::decode);
+      return map.iterator(map.all, map::decode);
     }
 
     @Override
     public Spliterator<V> spliterator() {
-      return MapIterator.spliterator(iterator(), 0);
+      return RangeIterator.spliterator(iterator(), 0);
     }
 
     @Override
@@ -126,12 +134,12 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, 
   private final class Entries extends AbstractSet<Entry<K, V>> {
     @Override
     public Iterator<Entry<K, V>> iterator() {
-      return new MapIterator<>(map, pair -> new WrittenEntry(map.key(pair), map.decode(pair)));
+      return map.iterator(map.all, pair -> new WrittenEntry(map.key(pair), map.decode(pair)));
     }
 
     @Override
     public Spliterator<Entry<K, V>> spliterator() {
-      return MapIterator.spliterator(iterator(), Spliterator.DISTINCT);
+      return RangeIterator.spliterator(iterator(), Spliterator.DISTINCT);
     }
 
     @Override

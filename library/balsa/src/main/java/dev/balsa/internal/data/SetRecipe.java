@@ -40,8 +40,8 @@ public final class SetRecipe<T> implements DistributedSet<T> {
   }
 
   @Override
-  public long clear() {
-    return elements.clear();
+  public void clear() {
+    elements.clear();
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.balsa.internal.data;
 
 import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.requests.KeyHandle;
+import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.recipes.DistributedValue;
@@ -58,13 +59,13 @@ public final class ValueRecipe<T> implements DistributedValue<T> {
   }
 
   @Override
-  public boolean clear() {
-    return handle.delete().await();
+  public void clear() {
+    handle.requests().writeBlind(DeleteRangeRequest.of(handle.key())).await();
   }
 
   @Override
-  public CompletableFuture<Boolean> clearAsync() {
-    return handle.delete().async();
+  public CompletableFuture<@Nullable Void> clearAsync() {
+    return handle.requests().writeBlind(DeleteRangeRequest.of(handle.key())).async();
   }
 
   @Override

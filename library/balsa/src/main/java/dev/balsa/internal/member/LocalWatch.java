@@ -1,16 +1,19 @@
 package dev.balsa.internal.member;
 
 import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.backend.RevisionParts;
 import dev.balsa.internal.backend.Watch;
 import dev.balsa.internal.backend.WatchListener;
 import dev.balsa.internal.requests.KeyWatches;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.watch.WatchRequest;
 import dev.balsa.kv.watch.WatchResponse;
 import dev.balsa.kv.watch.WatchSink;
 import dev.balsa.kv.watch.WatchStream;
 import dev.balsa.log.files.CorruptFileException;
+import java.util.List;
 
 /** A watch on a member's own store. Its state is guarded by the {@link KeyWatches}. */
 final class LocalWatch implements Watch, WatchSink {
@@ -18,6 +21,7 @@ final class LocalWatch implements Watch, WatchSink {
   private final KeyRange keys;
   private final WatchListener listener;
   private final WatchStream stream;
+  private final RevisionParts parts = new RevisionParts();
   private boolean isPaused;
   private boolean isClosed;
 
@@ -54,6 +58,11 @@ final class LocalWatch implements Watch, WatchSink {
   }
 
   @Override
+  public boolean acceptsParts() {
+    return true;
+  }
+
+  @Override
   public void send(WatchResponse response) {
     if (isClosed) {
       return;
@@ -61,10 +70,16 @@ final class LocalWatch implements Watch, WatchSink {
     StoreView view = watches.hub().view();
     // Changes at the compaction revision itself no longer have their previous values.
     if (response instanceof WatchResponse.Events events
-        && events.changes().getFirst().revision() > view.compactRevision()) {
-      isPaused = !listener.onChanges(events.changes());
+        && (events.changes().isEmpty()
+            || events.changes().getFirst().revision() > view.compactRevision())
+        && parts.add(events.changes())) {
+      if (!events.partial()) {
+        List<Change> changes = parts.take();
+        isPaused = !changes.isEmpty() && !listener.onChanges(changes);
+      }
     } else if (response instanceof WatchResponse.Events
         || response instanceof WatchResponse.Compacted) {
+      parts.take();
       stream.cancel(response.watchId());
       create(view.revision());
       listener.onGap(view.revision());

@@ -2,16 +2,21 @@ package dev.balsa.internal.queue;
 
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.locks.QueueConsumer;
 import dev.balsa.internal.locks.RecipeContext;
 import dev.balsa.internal.locks.Retries;
 import dev.balsa.internal.requests.KeyHandle;
+import dev.balsa.internal.requests.KeyLayout;
+import dev.balsa.internal.requests.RangeIterator;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.Uninterruptibly;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.TxnRequest;
@@ -31,6 +36,7 @@ import java.util.Spliterators;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -91,8 +97,20 @@ final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQue
 
   @Override
   public @Nullable T peek() {
-    List<KeyValue> first = available(1);
-    return first.isEmpty() ? null : KeyHandle.decode(codec, first.getFirst());
+    RangeRequest head = RangeRequest.prefix(consumer.prefix()).withLimit(1).withoutValues();
+    while (true) {
+      RangeResponse found = available(head);
+      if (found.kvs().isEmpty()) {
+        return null;
+      }
+      RangeRequest first = RangeRequest.of(found.kvs().getFirst().key()).at(found.revision());
+      try {
+        return KeyHandle.decode(
+            codec, requests.range(first).awaitUninterruptibly().kvs().getFirst());
+      } catch (RejectedException rejected) {
+        Failures.throwUnless(rejected, KvError.COMPACTED);
+      }
+    }
   }
 
   @Override
@@ -132,43 +150,39 @@ final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQue
 
   @Override
   public boolean remove(@Nullable Object element) {
-    return element != null
-        && available(0).stream()
-            .anyMatch(pair -> element.equals(KeyHandle.decode(codec, pair)) && delete(pair));
+    if (element == null) {
+      return false;
+    }
+    for (Iterator<KeyValue> pairs = iterator(present(), pair -> pair); pairs.hasNext(); ) {
+      KeyValue pair = pairs.next();
+      if (element.equals(KeyHandle.decode(codec, pair)) && delete(pair)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override
   public void clear() {
     // Unlike the inherited method, this also removes elements that cannot be decoded.
-    available(0).forEach(this::delete);
+    iterator(present().withoutValues(), pair -> pair).forEachRemaining(this::delete);
   }
 
   @Override
   public Iterator<T> iterator() {
-    Iterator<KeyValue> snapshot = available(0).iterator();
-    return new Iterator<>() {
-      private @Nullable KeyValue last;
+    return iterator(present(), pair -> KeyHandle.decode(codec, pair));
+  }
 
-      @Override
-      public boolean hasNext() {
-        return snapshot.hasNext();
-      }
+  private <E> Iterator<E> iterator(RangeRequest range, Function<KeyValue, E> element) {
+    return new RangeIterator<>(range, this::available, element, this::delete);
+  }
 
-      @Override
-      public T next() {
-        last = snapshot.next();
-        return KeyHandle.decode(codec, last);
-      }
-
-      @Override
-      public void remove() {
-        if (last == null) {
-          throw new IllegalStateException("next() has not been called since the last removal");
-        }
-        delete(last);
-        last = null;
-      }
-    };
+  /** Returns the range up to the current last element, so that producers cannot prolong a scan. */
+  private RangeRequest present() {
+    Bytes prefix = consumer.prefix();
+    RangeRequest tail = new PutSequentialRequest(prefix, Bytes.EMPTY).neighbor();
+    KeyValue last = KeyHandle.first(requests.range(tail).awaitUninterruptibly());
+    return RangeRequest.range(prefix, KeyLayout.after(last == null ? prefix : last.key()));
   }
 
   @Override
@@ -181,20 +195,27 @@ final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQue
     return requests.read(ReadMode.LINEARIZABLE, elements, markers).awaitUninterruptibly();
   }
 
-  /** Reads undelivered elements from the head: all if the limit is 0, or else at least one. */
-  private List<KeyValue> available(long limit) {
-    TxnResponse read =
-        read(
-            RangeRequest.prefix(consumer.prefix()).withLimit(limit),
-            RangeRequest.prefix(consumer.takenPrefix()));
-    RangeResponse elements = RecipeContext.range(read, 0);
-    Set<Bytes> markers =
-        RecipeContext.range(read, 1).kvs().stream().map(KeyValue::key).collect(Collectors.toSet());
-    List<KeyValue> found =
-        elements.kvs().stream()
-            .filter(pair -> !markers.contains(consumer.marker(pair.key())))
-            .toList();
-    return found.isEmpty() && elements.more() ? available(limit + markers.size()) : found;
+  /** Reads the undelivered elements of a page, or of a later one if it has none. */
+  private RangeResponse available(RangeRequest firstPage) {
+    RangeRequest page = firstPage;
+    while (true) {
+      TxnResponse read = read(page, RangeRequest.prefix(consumer.takenPrefix()).withoutValues());
+      RangeResponse elements = RecipeContext.range(read, 0);
+      Set<Bytes> markers =
+          RecipeContext.range(read, 1).kvs().stream()
+              .map(KeyValue::key)
+              .collect(Collectors.toSet());
+      List<KeyValue> found =
+          elements.kvs().stream()
+              .filter(pair -> !markers.contains(consumer.marker(pair.key())))
+              .toList();
+      RangeRequest rest = RangeIterator.rest(page, elements);
+      if (!found.isEmpty() || rest == null) {
+        return new RangeResponse(read.revision(), found, elements.more(), elements.count());
+      }
+      // Keys are small enough to skip all delivered elements in one atomic read.
+      page = page.keysOnly() ? page.withLimit(page.limit() + markers.size()) : rest;
+    }
   }
 
   /** Deletes an element unless it has been removed or is being delivered. */

@@ -1,10 +1,11 @@
 package dev.balsa.internal.remote;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.internal.requests.KeyHandle;
+import dev.balsa.internal.requests.TransactionRequests;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
-import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
@@ -21,7 +22,6 @@ import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -92,31 +92,17 @@ sealed interface CompareAndSwap {
   record PutSequential(PutSequentialRequest request) implements CompareAndSwap {
     @Override
     public TxnRequest read() {
-      Bytes first = PutSequentialRequest.numbered(request.prefix()).from();
-      return txn(
-          List.of(),
-          keys(first, end(), 1)
-              .sorted(RangeRequest.SortTarget.KEY, RangeRequest.SortOrder.DESCEND));
-    }
-
-    private Bytes end() {
-      return Objects.requireNonNull(PutSequentialRequest.numbered(request.prefix()).to());
+      return txn(List.of(), request.neighbor());
     }
 
     @Override
     public Plan plan(TxnResponse state) {
-      List<KeyValue> last = range(state, 0).kvs();
-      Bytes prefix = request.prefix();
-      long number =
-          last.isEmpty() ? 1 : PutSequentialRequest.numberAbove(prefix, last.getFirst().key());
-      if (number > PutSequentialRequest.NUMBER_MAX) {
-        throw new KvException(KvError.SEQUENCE_EXHAUSTED);
-      }
-      Bytes key = PutSequentialRequest.key(prefix, number);
-      // The key only has to be the last one, so a consumer that takes its predecessor is no
-      // conflict.
+      KeyValue neighbor = KeyHandle.first(range(state, 0));
+      Bytes key = request.keyNextTo(neighbor == null ? null : neighbor.key());
       return new Swap(
-          txn(List.of(createdBy(key, end(), 0)), PutRequest.of(key, request.value())),
+          txn(
+              List.of(TransactionRequests.isOutermost(request, key)),
+              PutRequest.of(key, request.value())),
           written -> new PutSequentialResponse(written.revision(), key));
     }
   }
@@ -134,11 +120,10 @@ sealed interface CompareAndSwap {
 
     @Override
     public TxnRequest read() {
-      Bytes markers = request.markerPrefix();
       return txn(
           List.of(),
-          keys(request.prefix(), KeyRange.prefixEnd(request.prefix()), limit),
-          keys(markers, KeyRange.prefixEnd(markers), 0));
+          RangeRequest.prefix(request.prefix()).withLimit(limit).withoutValues(),
+          RangeRequest.prefix(request.markerPrefix()).withoutValues());
     }
 
     @Override
@@ -193,23 +178,5 @@ sealed interface CompareAndSwap {
   private static Compare createdBy(Bytes from, Bytes to, long revision) {
     return new Compare(
         from, to, Compare.Relation.LESS, Compare.Target.CREATE, revision + 1, Bytes.EMPTY);
-  }
-
-  /** Returns a read of the first keys of a range, without their values. */
-  private static RangeRequest keys(Bytes from, Bytes to, long limit) {
-    return new RangeRequest(
-        from,
-        to,
-        limit,
-        0,
-        RangeRequest.SortOrder.NONE,
-        RangeRequest.SortTarget.KEY,
-        false,
-        true,
-        false,
-        0,
-        0,
-        0,
-        0);
   }
 }

@@ -305,6 +305,14 @@ public final class RemoteBackend implements Backend {
   }
 
   @Override
+  public CompletableFuture<Boolean> hasExtendedTransactions() {
+    return submitWrite(
+        0,
+        (protocol, deadline) ->
+            CompletableFuture.completedFuture(protocol instanceof SessionWrites));
+  }
+
+  @Override
   public ApplicationThreads threads() {
     return threads;
   }

@@ -2,6 +2,7 @@ package dev.balsa.internal.remote;
 
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.backend.RevisionParts;
 import dev.balsa.internal.backend.Watch;
 import dev.balsa.internal.backend.WatchListener;
 import dev.balsa.kv.history.Change;
@@ -14,7 +15,6 @@ import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.watch.WatchRequest;
 import dev.balsa.kv.watch.WatchRequest.Option;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -129,7 +129,7 @@ final class RemoteWatches {
     private final WatchListener listener;
 
     /** The first part of a message that the server has split. */
-    private final List<Change> fragments = new ArrayList<>();
+    private final RevisionParts fragments = new RevisionParts();
 
     /** The listener has received all changes up to this revision. */
     private long delivered;
@@ -172,16 +172,20 @@ final class RemoteWatches {
         stream.sender.cancel(watchId);
       }
       watchId = 0;
-      fragments.clear();
+      fragments.take();
     }
 
     void receive(List<Change> part, boolean isFragment) {
-      fragments.addAll(part);
+      if (!fragments.add(part)) {
+        detach();
+        hasGap = true;
+        start();
+        return;
+      }
       if (isFragment) {
         return;
       }
-      List<Change> changes = List.copyOf(fragments);
-      fragments.clear();
+      List<Change> changes = fragments.take();
       // A compaction can remove the previous value after the watcher has been accepted.
       long incomplete =
           changes.stream()

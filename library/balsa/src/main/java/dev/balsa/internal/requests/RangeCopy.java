@@ -1,6 +1,7 @@
 package dev.balsa.internal.requests;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.backend.Watch;
 import dev.balsa.internal.backend.WatchListener;
@@ -103,6 +104,7 @@ final class RangeCopy implements Replica, WatchListener {
     }
     var unused =
         (known == 0 ? load(keys.withLimit(PAGE_KEYS)) : validate(known))
+            .exceptionally(this::overflowOrThrow)
             .whenComplete((isCurrent, failure) -> {
               if (failure == null ? !isCurrent : known == 0) {
                 release();
@@ -192,6 +194,22 @@ final class RangeCopy implements Replica, WatchListener {
     KeyValue old = pair == null ? pairs.remove(key) : pairs.put(pair.copyOfKey(), pair);
     sizeBytes += (pair == null ? 0 : pair.sizeBytes()) - (old == null ? 0 : old.sizeBytes());
     if (sizeBytes > RangeCopies.COPY_BYTES_MAX) {
+      overflow();
+    }
+  }
+
+  /** A page that exceeds the budget of a read also exceeds the size of a copy. */
+  private boolean overflowOrThrow(Throwable thrown) {
+    RuntimeException failure = Failures.convert(thrown);
+    if (!RangeIterator.isTooLarge(failure)) {
+      throw failure;
+    }
+    overflow();
+    return false;
+  }
+
+  private synchronized void overflow() {
+    if (!isTooLarge) {
       isTooLarge = true;
       LOGGER.log(
           System.Logger.Level.WARNING,

@@ -4,9 +4,12 @@ import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Backend;
+import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TxnRequest;
@@ -25,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends the requests of the recipes to a backend, and waits for the responses. Thread-safe. */
 public final class Requests implements StoreRequests {
+  /** Limits a client's read of small pairs, which take far more memory than bytes in transit. */
+  private static final int READ_PAIRS_MAX = 250_000;
+
   private final Backend backend;
   private final ApplicationThreads threads;
   private final long timeoutNanos;
@@ -139,10 +145,17 @@ public final class Requests implements StoreRequests {
   @Override
   public PendingResult<?, RangeResponse> range(RangeRequest range) {
     long revision = range.revision();
-    return read(revision == 0 ? ReadMode.LINEARIZABLE : new ReadMode.AtLeast(revision), range)
+    boolean isCapped =
+        backend.replica() == null && (range.limit() == 0 || range.limit() > READ_PAIRS_MAX);
+    return read(
+            revision == 0 ? ReadMode.LINEARIZABLE : new ReadMode.AtLeast(revision),
+            isCapped ? range.withLimit(READ_PAIRS_MAX) : range)
         .as(response -> {
           // etcd does not always fill in the header of a nested response.
           RangeResponse found = response.responses().getFirst().as(RangeResponse.class);
+          if (isCapped && found.more() && !range.countOnly()) {
+            throw Failures.convert(new KvException(KvError.RESPONSE_TOO_LARGE));
+          }
           return new RangeResponse(response.revision(), found.kvs(), found.more(), found.count());
         });
   }

@@ -3,13 +3,20 @@ package dev.balsa.internal.requests;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
+import org.jspecify.annotations.Nullable;
 
 /** The destination of a data structure's requests: the cluster or a transaction. */
 public interface StoreRequests {
   /** Creates a write request. */
   <R extends Response> PendingResult<?, R> write(Request request, Class<R> kind);
+
+  /** Creates a write whose response is not needed, so that a transaction need not read for it. */
+  default PendingResult<?, @Nullable Void> writeBlind(RequestOp operation) {
+    return write(operation, Response.class).<@Nullable Void>as(done -> null);
+  }
 
   /** Creates a linearizable read of a range in ascending or descending key order. */
   PendingResult<?, RangeResponse> range(RangeRequest range);

@@ -2,6 +2,7 @@ package dev.balsa.internal.requests;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.Compare;
@@ -44,7 +45,12 @@ public final class TransactionRequests implements StoreRequests {
    * Reads go to the cluster at the revision of the first read, and the buffered writes are laid
    * over the result. The commit is a single etcd transaction with a condition for every key read
    * and an operation for every key written, so it fails as a whole if another write intervened. A
-   * range read adds a condition for each key found, and one that no key in the range is newer.
+   * range read adds a condition for each key found, and one that no key in the range is newer. A
+   * read without values requires only that the same keys exist.
+   *
+   * A blind write adds no condition. Additions and sequential puts are deferred to the commit,
+   * where the store evaluates them. If the body reads their keys first, or if the server is etcd,
+   * they are evaluated here, which takes a read.
    */
 
   /** Buffered pairs have revisions above this one, which no store reaches. */
@@ -61,14 +67,21 @@ public final class TransactionRequests implements StoreRequests {
   /** The responses to earlier reads, which cannot change. */
   private final Map<RangeRequest, RangeResponse> fetched = new HashMap<>();
 
-  /** The last sequence number that this attempt has used, by prefix. */
-  private final Map<Bytes, Long> sequences = new HashMap<>();
+  /** The ranges of cleared structures. They contain only the pairs in {@link #written}. */
+  private final Set<KeyRange> cleared = new LinkedHashSet<>();
+
+  /** The deferred operations, by the key of the counter or the key for sequence number 0. */
+  private final NavigableMap<Bytes, List<RequestOp>> deferred = new TreeMap<>();
+
+  /** The last sequential key that this attempt has chosen, by prefix. */
+  private final Map<Bytes, Bytes> sequences = new HashMap<>();
 
   /** The revision of all reads, or 0 before the first. */
   private long revision;
 
   private @Nullable KeyValue firstPair;
   private long putCount;
+  private long fetchedBytes;
   private boolean isCompacted;
   private boolean isOver;
 
@@ -80,6 +93,11 @@ public final class TransactionRequests implements StoreRequests {
   @Override
   public <R extends Response> PendingResult<?, R> write(Request request, Class<R> kind) {
     return result(() -> run(request).as(kind));
+  }
+
+  @Override
+  public PendingResult<?, @Nullable Void> writeBlind(RequestOp operation) {
+    return result(() -> buffer(operation)).<@Nullable Void>as(done -> null);
   }
 
   @Override
@@ -104,6 +122,59 @@ public final class TransactionRequests implements StoreRequests {
     });
   }
 
+  /** Buffers a blind write, and returns it. */
+  private RequestOp buffer(RequestOp operation) {
+    switch (operation) {
+      case DeleteRangeRequest delete -> clear(delete);
+      case AddRequest(Bytes key, long delta) when !isKnown(key) && canDefer() -> {
+        // A transaction may put each key only once.
+        List<RequestOp> earlier = deferred.get(key);
+        long total =
+            earlier == null ? delta : sum(((AddRequest) earlier.getFirst()).delta(), delta);
+        deferred.put(key, List.of(new AddRequest(key, total)));
+      }
+      case PutSequentialRequest put when !sequences.containsKey(put.prefix()) && canDefer() ->
+          deferred
+              .computeIfAbsent(PutSequentialRequest.key(put.prefix(), 0), key -> new ArrayList<>())
+              .add(put);
+      default -> run(operation);
+    }
+    return operation;
+  }
+
+  /** An addition to a known value needs no further read, and takes part in the backoff. */
+  private boolean isKnown(Bytes key) {
+    return written.containsKey(key) || fetched.containsKey(RangeRequest.of(key));
+  }
+
+  private boolean canDefer() {
+    return cluster.reading(cluster.backend()::hasExtendedTransactions).await();
+  }
+
+  private void clear(DeleteRangeRequest delete) {
+    SortedPairs.within(deferred, delete.keys()).clear();
+    if (delete.rangeEnd().isEmpty()) {
+      written.put(delete.key(), Optional.empty());
+    } else {
+      SortedPairs.within(written, delete.keys()).clear();
+      cleared.add(delete.keys());
+    }
+  }
+
+  /** Evaluates the deferred operations in a range, so that a read sees them. */
+  private void evaluateDeferred(KeyRange keys) {
+    for (Bytes key : List.copyOf(SortedPairs.within(deferred, keys).keySet())) {
+      List<RequestOp> operations = Objects.requireNonNull(deferred.remove(key));
+      try {
+        operations.forEach(this::run);
+      } catch (RuntimeException e) {
+        // The body may catch the failure of its read, and must not lose the writes.
+        deferred.put(key, operations);
+        throw e;
+      }
+    }
+  }
+
   private Response run(Request request) {
     return switch (request) {
       case RangeRequest range -> read(range);
@@ -124,7 +195,9 @@ public final class TransactionRequests implements StoreRequests {
   }
 
   private boolean holds(Compare compare) {
-    List<KeyValue> pairs = read(RangeRequest.range(compare.key(), compare.rangeEnd())).kvs();
+    RangeRequest range = RangeRequest.range(compare.key(), compare.rangeEnd());
+    boolean testsExistence = compare.target() == Compare.Target.VERSION && compare.number() == 0;
+    List<KeyValue> pairs = read(testsExistence ? range.withoutValues() : range).kvs();
     return pairs.isEmpty()
         ? compare.target() != Compare.Target.VALUE
             && compare.holds(new KeyValue(compare.key(), Bytes.EMPTY, 0, 0, 0, 0))
@@ -139,13 +212,15 @@ public final class TransactionRequests implements StoreRequests {
     }
     Bytes value = old != null && put.ignoreValue() ? old.value() : put.value();
     long lease = old != null && put.ignoreLease() ? old.lease() : put.lease();
+    deferred.remove(put.key());
     long own = UNCOMMITTED + ++putCount;
     written.put(put.key(), Optional.of(new KeyValue(put.key(), value, own, own, 1, lease)));
     return new PutResponse(revision, put.prevKv() ? old : null);
   }
 
   private DeleteRangeResponse delete(DeleteRangeRequest delete) {
-    List<KeyValue> pairs = read(RangeRequest.range(delete.key(), delete.rangeEnd())).kvs();
+    RangeRequest range = RangeRequest.range(delete.key(), delete.rangeEnd());
+    List<KeyValue> pairs = read(delete.prevKv() ? range : range.withoutValues()).kvs();
     pairs.forEach(pair -> written.put(pair.key(), Optional.empty()));
     return new DeleteRangeResponse(revision, pairs.size(), delete.prevKv() ? pairs : List.of());
   }
@@ -154,8 +229,8 @@ public final class TransactionRequests implements StoreRequests {
     KeyValue old = get(add.key());
     long sum;
     try {
-      sum = Math.addExact(old == null ? 0 : Long.parseLong(old.value().utf8()), add.delta());
-    } catch (ArithmeticException | NumberFormatException e) {
+      sum = sum(old == null ? 0 : Long.parseLong(old.value().utf8()), add.delta());
+    } catch (NumberFormatException e) {
       throw new KvException(KvError.NO_SUM);
     }
     Bytes text = Bytes.utf8(Long.toString(sum));
@@ -163,35 +238,42 @@ public final class TransactionRequests implements StoreRequests {
     return new AddResponse(revision, sum);
   }
 
+  private static long sum(long first, long second) {
+    try {
+      return Math.addExact(first, second);
+    } catch (ArithmeticException e) {
+      throw new KvException(KvError.NO_SUM);
+    }
+  }
+
   /**
    * Never reuses the key of an element that this attempt has removed. The commit would overwrite
    * that key, and the new element would inherit its version, which counts the deliveries.
    */
   private PutSequentialResponse append(PutSequentialRequest put) {
-    Bytes prefix = put.prefix();
-    Long previous = sequences.get(prefix);
-    long number = previous == null ? reserveSequence(prefix) : previous + 1;
-    if (number > PutSequentialRequest.NUMBER_MAX) {
-      throw new KvException(KvError.SEQUENCE_EXHAUSTED);
+    Bytes previous = sequences.get(put.prefix());
+    Bytes key;
+    if (previous == null) {
+      KeyValue neighbor = KeyHandle.first(fetch(put.neighbor()));
+      key = put.keyNextTo(neighbor == null ? null : neighbor.key());
+      conditions.add(isOutermost(put, key));
+    } else {
+      key = put.keyNextTo(previous);
     }
-    sequences.put(prefix, number);
-    Bytes key = PutSequentialRequest.key(prefix, number);
+    sequences.put(put.prefix(), key);
     put(PutRequest.of(key, put.value()));
     return new PutSequentialResponse(revision, key);
   }
 
-  /** Returns the next sequence number, and requires that it and all higher ones stay unused. */
-  private long reserveSequence(Bytes prefix) {
-    KeyRange numbered = PutSequentialRequest.numbered(prefix);
-    Bytes end = Objects.requireNonNull(numbered.to());
-    RangeRequest highest =
-        RangeRequest.range(numbered.from(), end)
-            .sorted(RangeRequest.SortTarget.KEY, RangeRequest.SortOrder.DESCEND)
-            .withLimit(1);
-    KeyValue last = KeyHandle.first(fetch(highest));
-    long number = last == null ? 1 : PutSequentialRequest.numberAbove(prefix, last.key());
-    conditions.add(KeyHandle.noKeys(PutSequentialRequest.key(prefix, number), end));
-    return number;
+  /**
+   * Returns the condition that a key for a sequential put and all keys beyond it are unused. A
+   * consumer that removes its neighbor causes no conflict.
+   */
+  public static Compare isOutermost(PutSequentialRequest put, Bytes key) {
+    RangeRequest numbered = put.neighbor();
+    return put.descending()
+        ? KeyHandle.noKeys(numbered.key(), KeyLayout.after(key))
+        : KeyHandle.noKeys(key, numbered.rangeEnd());
   }
 
   private @Nullable KeyValue get(Bytes key) {
@@ -200,16 +282,26 @@ public final class TransactionRequests implements StoreRequests {
 
   /** Reads a range with the buffered writes, and makes the commit depend on the result. */
   private RangeResponse read(RangeRequest request) {
+    evaluateDeferred(request.keys());
     NavigableMap<Bytes, Optional<KeyValue>> own = SortedPairs.within(written, request.keys());
     boolean isSingleKey = request.rangeEnd().isEmpty();
     NavigableMap<Bytes, KeyValue> pairs = new TreeMap<>();
     boolean isCut = false;
-    if (!isSingleKey || own.isEmpty()) {
+    boolean needsStore =
+        (!isSingleKey || own.isEmpty())
+            && cleared.stream().noneMatch(keys -> keys.contains(request.key()));
+    if (needsStore) {
       // Each buffered write can hide one stored pair.
       long limit = request.limit() == 0 || request.countOnly() ? 0 : request.limit() + own.size();
-      RangeRequest stored = RangeRequest.range(request.key(), request.rangeEnd()).withLimit(limit);
+      RangeRequest stored =
+          RangeRequest.range(request.key(), request.rangeEnd())
+              .withLimit(limit)
+              .sorted(RangeRequest.SortTarget.KEY, request.sortOrder());
       RangeResponse response =
-          fetch(stored.sorted(RangeRequest.SortTarget.KEY, request.sortOrder()));
+          fetch(
+              needsValues(request) || fetched.containsKey(stored)
+                  ? stored
+                  : stored.withoutValues());
       response.kvs().forEach(pair -> pairs.put(pair.key(), pair));
       isCut = response.more();
     }
@@ -217,26 +309,42 @@ public final class TransactionRequests implements StoreRequests {
     RangeResponse merged = SortedPairs.range(pairs, request, revision);
     for (KeyValue pair : request.countOnly() ? pairs.values() : merged.kvs()) {
       if (pair.modRevision() < UNCOMMITTED) {
-        conditions.add(Compare.unchanged(pair.key(), pair.modRevision()));
+        dependOn(pair, needsValues(request));
       }
     }
     boolean more = isCut || merged.more();
-    if (!isSingleKey) {
+    if (needsStore && !isSingleKey) {
       conditions.add(nothingNewer(request, more ? merged.kvs().getLast().key() : null));
-    } else if (pairs.isEmpty() && own.isEmpty()) {
+    } else if (needsStore && pairs.isEmpty()) {
       conditions.add(Compare.absent(request.key()));
     }
     return new RangeResponse(revision, merged.kvs(), more, merged.count());
   }
 
-  /** Returns the condition that no key was written in a range, up to where the read stopped. */
+  private static boolean needsValues(RangeRequest range) {
+    return !range.keysOnly() && !range.countOnly();
+  }
+
+  /** Keeps one condition per key, because their number is limited. */
+  private void dependOn(KeyValue pair, boolean isValueRead) {
+    Compare exists = Compare.of(pair.key(), Compare.Target.VERSION, Compare.Relation.GREATER, 0);
+    Compare unchanged = Compare.unchanged(pair.key(), pair.modRevision());
+    if (isValueRead) {
+      conditions.remove(exists);
+      conditions.add(unchanged);
+    } else if (!conditions.contains(unchanged)) {
+      conditions.add(exists);
+    }
+  }
+
+  /** Returns the condition that a range has nothing new for a read, up to where it stopped. */
   private Compare nothingNewer(RangeRequest range, @Nullable Bytes lastKey) {
     boolean isDescending = SortedPairs.isDescending(range);
     return new Compare(
         lastKey != null && isDescending ? lastKey : range.key(),
         lastKey != null && !isDescending ? KeyLayout.after(lastKey) : range.rangeEnd(),
         Compare.Relation.LESS,
-        Compare.Target.MOD,
+        needsValues(range) ? Compare.Target.MOD : Compare.Target.CREATE,
         revision + 1,
         Bytes.EMPTY);
   }
@@ -255,7 +363,12 @@ public final class TransactionRequests implements StoreRequests {
       }
       if (revision == 0) {
         revision = response.revision();
-        firstPair = range.rangeEnd().isEmpty() ? KeyHandle.first(response) : null;
+        firstPair =
+            range.rangeEnd().isEmpty() && needsValues(range) ? KeyHandle.first(response) : null;
+      }
+      fetchedBytes += response.kvs().stream().mapToLong(KeyValue::sizeBytes).sum();
+      if (fetchedBytes > Backend.READ_BYTES_MAX) {
+        throw new KvException(KvError.RESPONSE_TOO_LARGE);
       }
       fetched.put(range, response);
     }
@@ -283,7 +396,7 @@ public final class TransactionRequests implements StoreRequests {
   }
 
   public boolean hasWrites() {
-    return !written.isEmpty();
+    return !written.isEmpty() || !deferred.isEmpty() || !cleared.isEmpty();
   }
 
   /** Rejects all further reads and writes. */
@@ -295,18 +408,44 @@ public final class TransactionRequests implements StoreRequests {
   public boolean commit() {
     end();
     List<RequestOp> writes = new ArrayList<>();
+    // Sequential puts precede single deletions for the reason that append() gives.
+    deferred.values().forEach(writes::addAll);
     written.forEach((key, pair) ->
         writes.add(
             pair.isPresent()
                 ? PutRequest.of(key, pair.get().value()).withLease(pair.get().lease())
                 : DeleteRangeRequest.of(key)));
     try {
-      return writes.isEmpty() || send(writes);
+      return !hasWrites() || send(afterClearing(writes));
     } catch (RejectedException rejected) {
       // A TTL elapsed while the body was running. The retry gets a new lease.
       Failures.throwUnless(rejected, KvError.LEASE_NOT_FOUND);
       return false;
     }
+  }
+
+  /**
+   * Prepends the deletions of the cleared ranges. They skip the written keys, because a transaction
+   * may not both delete and put a key.
+   */
+  private List<RequestOp> afterClearing(List<RequestOp> writes) {
+    List<RequestOp> operations = new ArrayList<>();
+    for (KeyRange range : cleared) {
+      Bytes from = range.from();
+      for (Bytes key : SortedPairs.within(written, range).keySet()) {
+        operations.add(new DeleteRangeRequest(from, key, false));
+        from = KeyLayout.after(key);
+      }
+      operations.add(new DeleteRangeRequest(from, Objects.requireNonNull(range.to()), false));
+    }
+    if (!cleared.isEmpty() && operations.size() + writes.size() > cluster.backend().txnOpsMax()) {
+      // The limit applies to each nested transaction separately.
+      return List.of(
+          new TxnRequest(List.of(), operations, List.of()),
+          new TxnRequest(List.of(), writes, List.of()));
+    }
+    operations.addAll(writes);
+    return operations;
   }
 
   /** Sends the commit, and takes part in the backoff if the first key read is also replaced. */

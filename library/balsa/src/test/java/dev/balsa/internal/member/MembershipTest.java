@@ -32,7 +32,7 @@ class MembershipTest {
       assertThat(two.status().problems())
           .containsExactly("The member is waiting to be added to the cluster.");
       one.addLearner(2, addresses.get(1));
-      assertThat(two.counter("hits").add(1)).isOne();
+      assertThat(two.counter("hits").addAndGet(1)).isOne();
 
       two.addVoter(3, addresses.get(2));
       assertThat(one.status().voters()).containsExactly(1L, 3L);
@@ -46,7 +46,7 @@ class MembershipTest {
       Await.until("member 1 stops", () -> one.status().role() == Role.STOPPED);
       assertThat(one.status().problems())
           .containsExactly("The member was removed from the cluster.");
-      assertThat(three.counter("hits").add(1)).isEqualTo(2);
+      assertThat(three.counter("hits").addAndGet(1)).isEqualTo(2);
       assertThat(three.status().voters()).containsExactly(2L, 3L);
     }
   }

@@ -120,7 +120,7 @@ class StatefulSetTest {
     // A new pod knows the rejoined leader only by its original ID.
     ThreeMembers.handOver(third, member(1), member(2));
     EmbeddedMember fourth = Await.result(start(addresses, 4, "a"));
-    assertThat(fourth.counter("hits").add(1)).isEqualTo(8);
+    assertThat(fourth.counter("hits").addAndGet(1)).isEqualTo(8);
     Await.until("pod 3 is a learner", () -> isHealthy(fourth, Role.LEARNER));
     assertThat(fourth.status().voters()).containsExactly(1L, 2L, 3L);
     assertThat(fourth.status().learners()).containsExactly(4L);
@@ -128,7 +128,8 @@ class StatefulSetTest {
     // Scale down, remove the learner, and scale up again with a new volume.
     fourth.close();
     first.removeMember(4);
-    assertThat(Await.result(start(addresses, 4, "empty")).counter("hits").add(1)).isEqualTo(9);
+    assertThat(Await.result(start(addresses, 4, "empty")).counter("hits").addAndGet(1))
+        .isEqualTo(9);
   }
 
   private static boolean isHealthy(BalsaMember member, Role role) {

@@ -15,8 +15,7 @@ class KeyLayoutTest {
   private static final List<Function<String, Bytes>> SINGLE_KEYS =
       List.of(KeyLayout::value, KeyLayout::counter, KeyLayout::ids);
   private static final List<Function<String, Bytes>> PREFIXES =
-      List.of(
-          KeyLayout::map, KeyLayout::deque, KeyLayout::set, KeyLayout::queue);
+      List.of(KeyLayout::map, KeyLayout::deque, KeyLayout::set, KeyLayout::queue);
 
   @Test
   void structuresNeverShareKeys() {

@@ -25,7 +25,7 @@ final class CallFailures {
   private static RuntimeException convertCall(ClientException failure) {
     String message = String.valueOf(failure.getMessage()).replaceFirst("^balsa: ", "");
     if (exceedsMessageSize(failure)) {
-      return new KvException(KvError.TOO_LARGE);
+      return new KvException(failure.responded() ? KvError.TOO_LARGE : KvError.RESPONSE_TOO_LARGE);
     }
     if (mayHaveEffect(failure)) {
       return new TransportException(Kind.UNKNOWN, message, failure);
@@ -47,7 +47,7 @@ final class CallFailures {
     return new TransportException(kind, message, failure);
   }
 
-  /** The gRPC layer of etcd or Balsa rejected the request before the server saw it. */
+  /** The gRPC layer of the server rejected the request, or that of the client the response. */
   private static boolean exceedsMessageSize(ClientException failure) {
     return failure.code() == Status.Code.RESOURCE_EXHAUSTED
         && (failure.reason().startsWith("grpc: received message larger than max")

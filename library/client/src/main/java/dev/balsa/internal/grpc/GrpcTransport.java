@@ -11,6 +11,7 @@ import dev.balsa.etcd.session.KeepSessionAliveRequest;
 import dev.balsa.etcd.session.OpenSessionRequest;
 import dev.balsa.etcd.session.OpenSessionResponse;
 import dev.balsa.etcd.session.SessionResponse;
+import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.remote.Transport;
 import dev.balsa.internal.remote.TransportException;
 import dev.balsa.internal.remote.WatchReceiver;
@@ -91,7 +92,7 @@ final class GrpcTransport implements Transport {
               });
       case TxnRequest txn ->
           send(
-              Rpc.TXN,
+              txn.isReadOnly() ? Rpc.TXN.withResponseBytesMax(Backend.READ_BYTES_MAX) : Rpc.TXN,
               EtcdRequests.txn(txn),
               timeoutMillis,
               response -> {

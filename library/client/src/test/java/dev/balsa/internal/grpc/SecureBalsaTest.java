@@ -59,7 +59,7 @@ class SecureBalsaTest extends SecureClusterChecks {
         .isThrownBy(builder::connect)
         .matches(e -> e.kind() == BalsaStartException.Kind.LOGIN_FAILED);
     try (Balsa client = builder.credentials("root", "secret").connect()) {
-      assertThat(client.counter("logins").add(1)).isEqualTo(1);
+      assertThat(client.counter("logins").addAndGet(1)).isEqualTo(1);
     }
   }
 }

@@ -149,7 +149,7 @@ abstract class SecureClusterChecks {
         var hold = client.lock("lock").acquire()) {
       client.map("map", String.class).put("large", "x".repeat(100_000));
       assertThat(client.map("map", String.class).get("large")).hasSize(100_000);
-      assertThat(client.counter("counter").add(2)).isEqualTo(2);
+      assertThat(client.counter("counter").addAndGet(2)).isEqualTo(2);
       assertThat(hold.isHeld()).isTrue();
     }
   }

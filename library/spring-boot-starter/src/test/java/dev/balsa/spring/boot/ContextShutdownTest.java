@@ -137,7 +137,7 @@ class ContextShutdownTest {
     }
 
     private long addAtDestruction() {
-      return balsa.counter("steps").add(1);
+      return balsa.counter("steps").addAndGet(1);
     }
   }
 }

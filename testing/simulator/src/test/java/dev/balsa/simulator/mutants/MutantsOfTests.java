@@ -185,7 +185,7 @@ final class MutantsOfTests {
                   "U14",
                   "transaction commits although a key that it read was written or deleted",
                   STRUCTURES + "requests/TransactionRequests.java",
-                  "conditions.add(Compare.unchanged(pair.key(), pair.modRevision()));",
+                  "conditions.add(unchanged);",
                   "conditions.remove(null);"),
               "testing/testkit/src/test/java/dev/balsa/testkit/StructuresTest.java",
               "transactionRetriesIfReadKeyChanged"),

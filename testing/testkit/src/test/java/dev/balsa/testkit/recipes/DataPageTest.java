@@ -49,7 +49,7 @@ class DataPageTest {
     jobs.addLast("ship eu/4711");
     String job = jobs.pollFirst(); // null if the deque is empty
 
-    long hits = balsa.counter("hits").add(1);
+    long hits = balsa.counter("hits").addAndGet(1);
     IdGenerator ids = balsa.ids("orders"); // keep it: it reserves 1,000 IDs at a time
     balsa.set("tags", String.class).add("new");
     assertThat(job).isEqualTo("ship eu/4711");

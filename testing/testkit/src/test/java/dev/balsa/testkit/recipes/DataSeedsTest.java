@@ -77,7 +77,7 @@ class DataSeedsTest {
       Set<Long> ids = new HashSet<>();
       run.play(program -> {
         switch (run.random.nextInt(3)) {
-          case 0 -> sums.take(() -> program.balsa.counter("c").add(1));
+          case 0 -> sums.take(() -> program.balsa.counter("c").addAndGet(1));
           case 1 -> counts.take(() -> 9999 - program.balsa.latch("l", 9999).countDown());
           default ->
               assertThat(ids.add(program.balsa.ids("i").next())).as("IDs are unique").isTrue();

@@ -126,7 +126,7 @@ class LockFaultsTest {
     Hold first = cluster.member(holder).lock("l").acquire().onLost(losses::incrementAndGet);
     CompletableFuture<Hold> next = other.async(other.lock("l")::acquire);
     cluster.isolate(holder);
-    var call = cluster.member(holder).counter("c").addAsync(1);
+    var call = cluster.member(holder).counter("c").addAndGetAsync(1);
     cluster.advance(ofMillis(9900));
     assertThat(losses).hasValue(1);
     assertThat(first.isHeld()).isFalse();

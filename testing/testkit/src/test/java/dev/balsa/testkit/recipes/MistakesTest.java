@@ -61,7 +61,7 @@ class MistakesTest {
           .isThrownBy(() ->
               balsa.transaction(tx -> {
                 assertThat(passes(guard, tx)).isFalse();
-                return balsa.counter("c").within(tx).add(1);
+                return balsa.counter("c").within(tx).addAndGet(1);
               }));
       boolean resultWithoutWrites = balsa.transaction(tx -> passes(guard, tx));
       assertThat(resultWithoutWrites).isFalse();

@@ -77,7 +77,7 @@ class RecipePagesTest {
       export(hold.token()); // the receiver must reject tokens below the greatest that it has seen
       balsa.transaction(tx -> {
         tx.require(hold); // the write happens only if the hold exists when it is applied
-        return balsa.counter("reports").within(tx).add(1);
+        return balsa.counter("reports").within(tx).addAndGet(1);
       });
     }
     // end

@@ -75,7 +75,7 @@ class ShutdownTest {
     cluster.advance(ofSeconds(8));
     assertThat(next).isNotDone();
     assertThat(hold.isHeld()).isTrue();
-    assertThat(closing.counter("c").add(1)).as("the holder can finish its work").isEqualTo(1);
+    assertThat(closing.counter("c").addAndGet(1)).as("the holder can finish its work").isEqualTo(1);
     hold.close();
     assertThat(next).succeedsWithin(ofMillis(100));
     assertThat(closed).succeedsWithin(ofSeconds(1));
