@@ -18,7 +18,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LargerThanHeapTest {
   private static final int VALUES = 300;
   private static final int VALUE_BYTES = 1_000_000;
+  private static final int SMALL_KEYS = 251_000;
 
   @Test
   void everyReadSucceedsOrIsRejected(@TempDir Path directory) throws Exception {
@@ -63,6 +66,7 @@ class LargerThanHeapTest {
         }
         read(member);
         read(client);
+        readManySmallKeys(member, client);
         BlockingQueue<MapChange<String, byte[]>> changes = new LinkedBlockingQueue<>();
         map(member).listen(changes::add);
         map(client).listen(changes::add);
@@ -77,6 +81,21 @@ class LargerThanHeapTest {
 
     private static DistributedMap<String, byte[]> map(Balsa balsa) {
       return balsa.map("large", Codec.utf8(), Codec.bytes());
+    }
+
+    /** These keys are a few MB in transit, but much more on the client's heap. */
+    private static void readManySmallKeys(Balsa member, Balsa client) {
+      Map<String, Integer> batch = new HashMap<>();
+      for (int i = 0; i < SMALL_KEYS; i++) {
+        batch.put("k" + i, 0);
+        if (batch.size() == 125) {
+          member.map("many", Integer.class).putAll(batch);
+          batch.clear();
+        }
+      }
+      DistributedMap<String, Integer> many = client.map("many", Integer.class);
+      assertRejected(TOO_LARGE, many::keys);
+      assertThat(many.size()).isEqualTo(SMALL_KEYS);
     }
 
     private static void read(Balsa balsa) {

@@ -77,7 +77,7 @@ final class RecipesTarget implements FuzzTarget {
               }),
           new Recipe(
               KeyLayout.deque(NAME),
-              "-0000000000000001=1\n0000000000000001=2",
+              "-9999999999999999=1\n0000000000000001=2",
               balsa -> {
                 var deque = balsa.deque(NAME, Long.class);
                 deque.addFirst(1L);
