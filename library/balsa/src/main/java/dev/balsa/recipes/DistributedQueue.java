@@ -77,12 +77,12 @@ public interface DistributedQueue<T> {
    * Deletes all elements atomically, after which the queue stores nothing. Open deliveries are
    * lost. Waiting consumers keep waiting for new elements.
    */
-  void delete();
+  void clear();
 
   /**
    * Returns an unbounded view of the available elements, which excludes those that are being
-   * delivered or are delayed. Its removals are at most once, like {@link #take}. Its iterators
-   * traverse a snapshot, and its bulk operations are not atomic.
+   * delivered or are delayed. Its removals are at most once, like {@link #take}. Its iterators are
+   * weakly consistent and read in pages, and its bulk operations are not atomic.
    *
    * @return the view
    */

@@ -81,19 +81,15 @@ public interface DistributedValue<T> {
     return compute(function);
   }
 
-  /**
-   * Deletes the value.
-   *
-   * @return whether there was a value
-   */
-  boolean delete();
+  /** Deletes the value. */
+  void clear();
 
   /**
-   * Starts {@link #delete} without waiting for it.
+   * Starts {@link #clear} without waiting for it.
    *
    * @return a future for the result
    */
-  CompletableFuture<Boolean> deleteAsync();
+  CompletableFuture<@Nullable Void> clearAsync();
 
   /**
    * Returns a view of this value whose reads and writes are part of a transaction.

@@ -9,7 +9,6 @@ import dev.balsa.codec.TypeToken;
 import dev.balsa.exception.RejectedException.Reason;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedDeque;
-import dev.balsa.recipes.DistributedMultimap;
 import dev.balsa.recipes.DistributedSet;
 import dev.balsa.recipes.DistributedValue;
 import dev.balsa.testing.Await;
@@ -18,7 +17,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Values, counters, IDs, sets, multimaps and deques. */
+/** Values, counters, IDs, sets and deques. */
 interface DataContract extends Deployment {
   @Test
   default void value() {
@@ -33,8 +32,11 @@ interface DataContract extends Deployment {
     assertThat(other.getAsync().join()).isEqualTo(tea);
     assertThat(other.compute(_ -> List.of())).isEmpty();
     Await.until("the local copy is current", () -> List.of().equals(value.local().value()));
-    assertThat(value.delete()).isTrue();
-    assertThat(other.deleteAsync().join()).isFalse();
+    value.clear();
+    assertThat(other.get()).isNull();
+    value.set(List.of());
+    other.clearAsync().join();
+    assertThat(value.get()).isNull();
   }
 
   @Test
@@ -42,20 +44,20 @@ interface DataContract extends Deployment {
     String name = newName();
     DistributedCounter counter = first().counter(name);
     assertThat(counter.get()).isZero();
-    assertThat(counter.add(-3)).isEqualTo(-3);
+    assertThat(counter.addAndGet(-3)).isEqualTo(-3);
     assertThat(second().counter(name).compareAndSet(-3, 10)).isTrue();
     assertThat(counter.compareAndSet(-3, 11)).isFalse();
     counter.set(Long.MAX_VALUE);
     assertRejected(Reason.FAILED_PRECONDITION, () -> counter.add(1));
     assertThat(counter.get()).isEqualTo(Long.MAX_VALUE);
-    assertThat(counter.delete()).isTrue();
+    counter.clear();
     assertThat(counter.get()).isZero();
   }
 
   @Test
   default void contendedCounterReturnsEachSumOnce() throws Exception {
     String name = newName();
-    assertThat(contend(balsa -> balsa.counter(name).add(1)))
+    assertThat(contend(balsa -> balsa.counter(name).addAndGet(1)))
         .containsExactlyInAnyOrderElementsOf(LongStream.rangeClosed(1, 40).boxed().toList());
   }
 
@@ -78,24 +80,8 @@ interface DataContract extends Deployment {
     assertThat(set.contains("c")).isFalse();
     assertThat(view).isEqualTo(set.all()).containsExactlyInAnyOrder("", "a", "b");
     assertThat(view.removeIf("a"::equals)).isTrue();
-    assertThat(set.clear()).isEqualTo(2);
+    set.clear();
     assertThat(set.size()).isZero();
-  }
-
-  @Test
-  default void multimap() {
-    String name = newName();
-    DistributedMultimap<String, Integer> multimap = first().multimap(name, Integer.class);
-    DistributedMultimap<String, Integer> other = second().multimap(name, Integer.class);
-    assertThat(multimap.put("a", 1)).isTrue();
-    assertThat(other.put("a", 1)).isFalse();
-    other.put("a", 2);
-    other.put("ab", 3);
-    assertThat(multimap.get("a")).containsExactlyInAnyOrder(1, 2);
-    assertThat(multimap.remove("a", 1)).isTrue();
-    assertThat(other.containsEntry("a", 1)).isFalse();
-    assertThat(multimap.removeAll("a")).isEqualTo(1);
-    assertThat(multimap.clear()).isEqualTo(1);
   }
 
   @Test
@@ -115,7 +101,8 @@ interface DataContract extends Deployment {
     assertThat(deque.pollFirst()).isEqualTo(1);
     assertThat(deque.pollLast()).isEqualTo(4);
     Await.until("the local copy is current", () -> other.local().value().equals(List.of(2, 3)));
-    assertThat(deque.clear()).isEqualTo(2);
+    deque.clear();
+    assertThat(other.size()).isZero();
   }
 
   @Test

@@ -27,7 +27,6 @@ interface TransactionContract extends Deployment {
               first().value(name, Integer.class).within(tx).set(1);
               first().counter(name).within(tx).add(2);
               first().set(name, Integer.class).within(tx).add(3);
-              first().multimap(name, Integer.class).within(tx).put("a", 4);
               first().deque(name, Integer.class).within(tx).addLast(5);
               first().queue(name, Integer.class).within(tx).put(6);
               DistributedMap<String, Integer> map = first().map(name, Integer.class).within(tx);
@@ -38,10 +37,9 @@ interface TransactionContract extends Deployment {
     assertThat(second().value(name, Integer.class).get()).isEqualTo(1);
     assertThat(second().counter(name).get()).isEqualTo(2);
     assertThat(second().set(name, Integer.class).all()).containsExactly(3);
-    assertThat(second().multimap(name, Integer.class).get("a")).containsExactly(4);
     assertThat(second().deque(name, Integer.class).all()).containsExactly(5);
     assertThat(second().queue(name, Integer.class).take()).isEqualTo(6);
-    assertThat(second().map(name, Integer.class).entries()).isEqualTo(Map.of("a", 7));
+    assertThat(second().map(name, Integer.class).all()).isEqualTo(Map.of("a", 7));
   }
 
   @Test
@@ -50,8 +48,8 @@ interface TransactionContract extends Deployment {
     List<Long> totals =
         contend(balsa ->
             balsa.transaction(tx ->
-                balsa.counter(name + "from").within(tx).add(-1)
-                    + balsa.counter(name + "to").within(tx).add(1)));
+                balsa.counter(name + "from").within(tx).addAndGet(-1)
+                    + balsa.counter(name + "to").within(tx).addAndGet(1)));
     assertThat(totals).containsOnly(0L);
     assertThat(first().counter(name + "to").get()).isEqualTo(40);
   }
@@ -104,7 +102,8 @@ interface TransactionContract extends Deployment {
     DistributedCounter inside = first().counter(newName());
     DistributedCounter outside = first().counter(newName());
     assertThatIllegalStateException()
-        .isThrownBy(() -> first().transaction(tx -> inside.within(tx).add(1) + outside.add(1)));
+        .isThrownBy(
+            () -> first().transaction(tx -> inside.within(tx).addAndGet(1) + outside.addAndGet(1)));
     assertThat(inside.get()).isZero();
     assertThat(outside.get()).isZero();
   }
@@ -119,7 +118,7 @@ interface TransactionContract extends Deployment {
             first()
                 .transaction(tx -> {
                   tx.require(hold);
-                  return counter.within(tx).add(1);
+                  return counter.within(tx).addAndGet(1);
                 });
     guarded.run();
     hold.close();

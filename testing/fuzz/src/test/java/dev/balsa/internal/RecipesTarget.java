@@ -59,8 +59,8 @@ final class RecipesTarget implements FuzzTarget {
               KeyLayout.counter(NAME),
               "=1",
               balsa -> {
-                var _ = balsa.counter(NAME).add(1);
-                var _ = balsa.transaction(txn -> balsa.counter(NAME).within(txn).add(1));
+                var _ = balsa.counter(NAME).addAndGet(1);
+                var _ = balsa.transaction(txn -> balsa.counter(NAME).within(txn).addAndGet(1));
                 var _ = balsa.counter(NAME).get();
               }),
           new Recipe(KeyLayout.ids(NAME), "=1000", balsa -> balsa.ids(NAME).next()),
@@ -70,16 +70,14 @@ final class RecipesTarget implements FuzzTarget {
               balsa -> {
                 var map = balsa.map(NAME, Codec.text(Long.class), Codec.json(Long.class));
                 try (var near = map.near(Duration.ofSeconds(1))) {
-                  var _ = near.entries();
+                  var _ = near.all();
                   var _ = map.compute(1L, old -> old);
                   var _ = map.page(1);
                 }
               }),
           new Recipe(
-              KeyLayout.multimap(NAME), "a/1=", balsa -> balsa.multimap(NAME, Long.class).get("a")),
-          new Recipe(
               KeyLayout.deque(NAME),
-              "-0000000000000001=1\n0000000000000001=2",
+              "-9999999999999999=1\n0000000000000001=2",
               balsa -> {
                 var deque = balsa.deque(NAME, Long.class);
                 deque.addFirst(1L);

@@ -53,7 +53,6 @@ final class RecipesTest {
       balsa.counter(NAME).add(-3);
       balsa.ids(NAME).next();
       balsa.set(NAME, String.class).add("x/y");
-      balsa.multimap(NAME, Long.class).put("k/%", 4L);
       balsa.latch(NAME, 3).countDown();
       for (long element = 1; element <= 3; element++) {
         balsa.queue(NAME, Long.class).put(element);
@@ -89,13 +88,11 @@ final class RecipesTest {
       load((EmbeddedMember) cluster.member(1), cluster);
       Balsa balsa = cluster.client();
       assertThat(balsa.value(NAME, String.class).get()).isEqualTo("text");
-      assertThat(balsa.map(NAME, Long.class).entries())
-          .isEqualTo(Map.of("k/1", 1L, "expiring", 2L));
+      assertThat(balsa.map(NAME, Long.class).all()).isEqualTo(Map.of("k/1", 1L, "expiring", 2L));
       assertThat(balsa.deque(NAME, Long.class).all()).containsExactly(1L, 2L);
       assertThat(balsa.counter(NAME).get()).isEqualTo(-3);
       assertThat(balsa.ids(NAME).next()).isGreaterThan(balsa.ids("new").next());
       assertThat(balsa.set(NAME, String.class).all()).containsExactly("x/y");
-      assertThat(balsa.multimap(NAME, Long.class).get("k/%")).containsExactly(4L);
       assertThat(balsa.latch(NAME, 3).count()).isEqualTo(2);
       assertThat(balsa.queue(NAME, Long.class).take()).isEqualTo(3);
       assertThat(balsa.lock(NAME).tryLock()).isFalse();

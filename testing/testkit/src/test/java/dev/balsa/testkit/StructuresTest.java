@@ -9,10 +9,12 @@ import dev.balsa.BalsaMember;
 import dev.balsa.codec.Codec;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.data.IdBlocks;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.recipes.DistributedMap;
-import dev.balsa.recipes.DistributedMultimap;
 import dev.balsa.recipes.DistributedSet;
 import dev.balsa.recipes.IdGenerator;
 import java.time.Duration;
@@ -27,7 +29,7 @@ class StructuresTest {
   void counterAddsAndRejectsOverflow(TestCluster cluster) {
     DistributedCounter hits = cluster.member(1).counter("hits");
     assertThat(hits.get()).isZero();
-    assertThat(hits.add(3)).isEqualTo(3);
+    assertThat(hits.addAndGet(3)).isEqualTo(3);
     assertThat(hits.compareAndSet(2, 9)).isFalse();
     assertThat(hits.compareAndSet(3, 9)).isTrue();
     assertThat(cluster.member(2).counter("hits").get()).isEqualTo(9);
@@ -37,7 +39,7 @@ class StructuresTest {
         .withMessageStartingWith("value is not an integer")
         .withStackTraceContaining("counterAddsAndRejectsOverflow");
     hits.set(-1);
-    assertThat(hits.addAsync(1).join()).isZero();
+    assertThat(hits.addAndGetAsync(1).join()).isZero();
     assertThat(hits.compareAndSet(0, 5)).isTrue();
     assertThat(cluster.member(1).counter("new").compareAndSet(0, 7)).isTrue();
   }
@@ -47,20 +49,26 @@ class StructuresTest {
     Balsa balsa = cluster.member(1);
     String name = "order:42/ann@example.com";
     balsa.value(name, String.class).set("text");
-    assertThat(balsa.counter(name).add(7)).isEqualTo(7);
+    assertThat(balsa.counter(name).addAndGet(7)).isEqualTo(7);
     assertThat(balsa.ids(name).next()).isEqualTo(1);
     balsa.map(name, Long.class).put("a", 1L);
     assertThat(balsa.set(name, String.class).add("a")).isTrue();
-    assertThat(balsa.multimap(name, String.class).put("a", "b")).isTrue();
     balsa.deque(name, Long.class).addFirst(1L);
 
-    assertThat(balsa.value(name, String.class).delete()).isTrue();
-    assertThat(balsa.counter(name).delete()).isTrue();
-    assertThat(balsa.ids(name).delete()).isTrue();
-    assertThat(balsa.map(name, Long.class).clear()).isEqualTo(1);
-    assertThat(balsa.set(name, String.class).clear()).isEqualTo(1);
-    assertThat(balsa.multimap(name, String.class).clear()).isEqualTo(1);
-    assertThat(balsa.deque(name, Long.class).clear()).isEqualTo(1);
+    List<Runnable> clears =
+        List.of(
+            balsa.value(name, String.class)::clear,
+            balsa.counter(name)::clear,
+            balsa.ids(name)::clear,
+            balsa.map(name, Long.class)::clear,
+            balsa.set(name, String.class)::clear,
+            balsa.deque(name, Long.class)::clear);
+    RangeRequest all = RangeRequest.range(KeyRange.NO_END, KeyRange.NO_END);
+    int remaining = clears.size();
+    for (Runnable clear : clears) {
+      clear.run();
+      assertThat(((EmbeddedMember) balsa).store().range(all).kvs()).hasSize(--remaining);
+    }
   }
 
   @Test
@@ -86,7 +94,6 @@ class StructuresTest {
             () -> balsa.value("v", (Codec<String>) null),
             () -> balsa.value("v", lenient).compareAndSet("", null),
             () -> balsa.deque("d", lenient).addFirst(null),
-            () -> balsa.multimap("m", lenient, lenient).put("a", null),
             () -> map.get(null),
             () -> map.put("a", null),
             () -> map.put("a", "b", null),
@@ -110,7 +117,7 @@ class StructuresTest {
   }
 
   @Test
-  void setsAndMultimapsHoldEachElementOnce(TestCluster cluster) {
+  void setsHoldEachElementOnce(TestCluster cluster) {
     DistributedSet<String> colors = cluster.member(1).set("colors", String.class);
     assertThat(colors.add("red")).isTrue();
     assertThat(colors.add("red")).isFalse();
@@ -118,18 +125,6 @@ class StructuresTest {
     assertThat(cluster.member(2).set("colors", String.class).all()).containsExactly("blue", "red");
     assertThat(colors.remove("red")).isTrue();
     assertThat(colors.contains("red")).isFalse();
-    DistributedMultimap<String, Integer> tags = cluster.member(1).multimap("tags", Integer.class);
-    assertThat(tags.put("a/b", 7)).isTrue();
-    assertThat(tags.put("a/b", 7)).isFalse();
-    assertThat(tags.put("a/b", 5)).isTrue();
-    assertThat(tags.put("a", 1)).isTrue();
-    assertThat(tags.get("a/b")).containsExactly(5, 7);
-    assertThat(tags.get("a")).containsExactly(1);
-    assertThat(tags.containsEntry("a/b", 5)).isTrue();
-    assertThat(tags.containsEntry("a", 5)).isFalse();
-    assertThat(tags.remove("a/b", 5)).isTrue();
-    assertThat(tags.removeAll("a/b")).isEqualTo(1);
-    assertThat(tags.get("a")).containsExactly(1);
   }
 
   @Test
@@ -151,7 +146,7 @@ class StructuresTest {
         });
     assertThat(left).isEqualTo(7);
     assertThat(orders.all()).containsExactly("3 nails", "1 old");
-    assertThat(stock.entries()).hasSize(1).containsEntry("nail", 7);
+    assertThat(stock.all()).hasSize(1).containsEntry("nail", 7);
     assertThat(member.counter("sold").get()).isEqualTo(4);
     assertThatExceptionOfType(ArithmeticException.class)
         .isThrownBy(() ->
@@ -181,7 +176,7 @@ class StructuresTest {
         });
     assertThat(runs[0]).isEqualTo(3);
     assertThat(size).isEqualTo(1);
-    assertThat(map.entries()).containsEntry("size", 1).containsOnlyKeys("a", "size");
+    assertThat(map.all()).containsEntry("size", 1).containsOnlyKeys("a", "size");
   }
 
   @Test

@@ -104,7 +104,7 @@ class StructuresUnderFaultsTest {
   @MethodSource("seeds")
   void everyAcknowledgedAdditionCountsOnce(long seed) {
     try (TestCluster cluster = SeededClusters.start(MEMBERS, seed)) {
-      Outcomes outcomes = run(cluster, seed, (balsa, any) -> balsa.counter("hits").add(1));
+      Outcomes outcomes = run(cluster, seed, (balsa, any) -> balsa.counter("hits").addAndGet(1));
       DistributedCounter hits = cluster.member(1).counter("hits");
       assertThat(outcomes.done).as("seed %d", seed).isGreaterThan(100);
       assertThat(hits.get())
@@ -160,7 +160,7 @@ class StructuresUnderFaultsTest {
               });
       assertThat(outcomes.done).as("seed %d", seed).isGreaterThan(100);
       int sum =
-          cluster.member(1).map("a", Integer.class).entries().values().stream()
+          cluster.member(1).map("a", Integer.class).all().values().stream()
               .mapToInt(Integer::intValue)
               .sum();
       assertThat(sum).as("seed %d", seed).isEqualTo(400);

@@ -77,7 +77,7 @@ class DataSeedsTest {
       Set<Long> ids = new HashSet<>();
       run.play(program -> {
         switch (run.random.nextInt(3)) {
-          case 0 -> sums.take(() -> program.balsa.counter("c").add(1));
+          case 0 -> sums.take(() -> program.balsa.counter("c").addAndGet(1));
           case 1 -> counts.take(() -> 9999 - program.balsa.latch("l", 9999).countDown());
           default ->
               assertThat(ids.add(program.balsa.ids("i").next())).as("IDs are unique").isTrue();
@@ -107,14 +107,14 @@ class DataSeedsTest {
               }
               program
                   .balsa
-                  .multimap("m", Long.class)
+                  .map("m", Long.class)
                   .within(tx)
                   .put("" + number, names.incrementAndGet());
               program.sleep(50);
               return number;
             });
           }));
-      assertThat(history(run, "/multimap/m/").map(Change::revision))
+      assertThat(history(run, "m/").map(Change::revision))
           .as("all or nothing")
           .isEqualTo(history(run, "/set/s/").map(Change::revision).toList());
     }

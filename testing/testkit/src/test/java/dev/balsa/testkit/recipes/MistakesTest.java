@@ -61,7 +61,7 @@ class MistakesTest {
           .isThrownBy(() ->
               balsa.transaction(tx -> {
                 assertThat(passes(guard, tx)).isFalse();
-                return balsa.counter("c").within(tx).add(1);
+                return balsa.counter("c").within(tx).addAndGet(1);
               }));
       boolean resultWithoutWrites = balsa.transaction(tx -> passes(guard, tx));
       assertThat(resultWithoutWrites).isFalse();
@@ -88,7 +88,6 @@ class MistakesTest {
             other.map("x", String.class)::within,
             other.map("x", String.class).near(ofSeconds(1))::within,
             other.set("x", String.class)::within,
-            other.multimap("x", String.class)::within,
             other.deque("x", String.class)::within,
             other.queue("x", String.class)::within,
             other.counter("x")::within);

@@ -77,7 +77,7 @@ class RecipePagesTest {
       export(hold.token()); // the receiver must reject tokens below the greatest that it has seen
       balsa.transaction(tx -> {
         tx.require(hold); // the write happens only if the hold exists when it is applied
-        return balsa.counter("reports").within(tx).add(1);
+        return balsa.counter("reports").within(tx).addAndGet(1);
       });
     }
     // end
@@ -223,7 +223,7 @@ class RecipePagesTest {
             case MapChange.Remove<String, Long> remove -> index.remove(remove.key());
             case MapChange.Gap<String, Long> gap -> {
               index.clear();
-              index.putAll(prices.entries());
+              index.putAll(prices.all());
             }
           }
         });
