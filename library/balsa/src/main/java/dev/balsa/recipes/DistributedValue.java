@@ -71,15 +71,8 @@ public interface DistributedValue<T> {
    */
   @Nullable T compute(UnaryOperator<@Nullable T> function);
 
-  /**
-   * Calls {@link #compute}, which new code should use instead.
-   *
-   * @param function the function
-   * @return the new value, or null if there is none
-   */
-  default @Nullable T update(UnaryOperator<@Nullable T> function) {
-    return compute(function);
-  }
+
+
 
   /** Deletes the value. */
   void clear();

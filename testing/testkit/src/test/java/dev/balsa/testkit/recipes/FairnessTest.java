@@ -69,9 +69,9 @@ class FairnessTest {
           };
       for (int i = 0; i < 3; i++) {
         if (inTransaction) {
-          client.transaction(tx -> counter.within(tx).update(slow));
+          client.transaction(tx -> counter.within(tx).compute(slow));
         } else {
-          counter.update(slow);
+          counter.compute(slow);
         }
       }
       total.set(UPDATES);
@@ -95,6 +95,6 @@ class FairnessTest {
   }
 
   private static Integer increment(DistributedValue<Integer> counter) {
-    return counter.update(n -> n == null ? 1 : n + 1);
+    return counter.compute(n -> n == null ? 1 : n + 1);
   }
 }
