@@ -4,9 +4,12 @@ import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RangeRequest.SortTarget;
+import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.responses.TxnResponse;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +65,21 @@ public final class RecentCounts {
       replace(earlier, new Count(revision, copy, count));
     }
     return response;
+  }
+
+  /**
+   * Executes a read-only transaction like {@link StoreView#txn}. One that only wraps a range, as
+   * those of the library do, is treated like that {@link #range}.
+   */
+  public TxnResponse txn(StoreView view, TxnRequest request, RequestBudget budget) {
+    if (request.compare().isEmpty()
+        && request.failure().isEmpty()
+        && request.success().size() == 1
+        && request.success().getFirst() instanceof RangeRequest range
+        && range.revision() >= 0) {
+      return new TxnResponse(view.revision(), true, List.of(range(view, range, budget)));
+    }
+    return view.txn(request, budget);
   }
 
   private synchronized @Nullable Count find(long revision, KeyRange keys) {

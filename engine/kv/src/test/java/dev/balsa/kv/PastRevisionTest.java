@@ -125,6 +125,8 @@ class PastRevisionTest {
             (read.sortOrder() == SortOrder.DESCEND ? all.reversed() : all)
                 .stream().limit(read.limit() > 0 ? read.limit() : all.size()).toList());
     assertThat(counts.range(view, read, RequestBudget.unlimited())).isEqualTo(response);
+    assertThat(counts.txn(view, Fixtures.txn(read), RequestBudget.unlimited()))
+        .isEqualTo(view.txn(Fixtures.txn(read), RequestBudget.unlimited()));
     return budget.visits();
   }
 

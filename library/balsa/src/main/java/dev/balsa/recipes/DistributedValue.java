@@ -71,9 +71,6 @@ public interface DistributedValue<T> {
    */
   @Nullable T compute(UnaryOperator<@Nullable T> function);
 
-
-
-
   /** Deletes the value. */
   void clear();
 

@@ -74,7 +74,7 @@ interface CallbackContract extends Deployment {
     assertThat(balsa.map(name, String.class).size()).isZero();
     assertThat(balsa.set(name, String.class).size()).isZero();
     assertThat(balsa.deque(name, String.class).size()).isZero();
-    assertThat(balsa.counter(name).add(1)).isOne();
+    assertThat(balsa.counter(name).addAndGet(1)).isOne();
     assertThat(second().queue(name, String.class).take()).isEqualTo("a");
     assertThat(queue.size()).isZero();
   }

@@ -86,7 +86,7 @@ public final class KvService {
       reads.respond(
           call,
           request.isSerializable(),
-          (view, budget) -> message(call, view.txn(request, budget)));
+          (view, budget) -> message(call, counts.txn(view, request, budget)));
     } else {
       write(call, request);
     }

@@ -4,6 +4,7 @@ import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.requests.KeyWatches;
 import dev.balsa.internal.requests.ReaderQueue;
 import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.kv.RecentCounts;
 import dev.balsa.kv.RequestBudget;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
@@ -31,6 +32,7 @@ final class LocalReads implements Replica {
   private final KeyWatches watches;
   private final ApplicationThreads threads;
   private final ReaderQueue readers;
+  private final RecentCounts counts = new RecentCounts();
 
   /** The store contains every write that was acknowledged before this time. */
   private final AtomicLong freshNanos = new AtomicLong(Long.MIN_VALUE);
@@ -74,6 +76,6 @@ final class LocalReads implements Replica {
 
   /** Executes a read-only transaction, on another thread if it is long or needs the disk. */
   CompletableFuture<TxnResponse> execute(StoreView view, TxnRequest ranges) {
-    return readers.read(view, from -> from.txn(ranges, RequestBudget.of(limits)));
+    return readers.read(view, from -> counts.txn(from, ranges, RequestBudget.of(limits)));
   }
 }

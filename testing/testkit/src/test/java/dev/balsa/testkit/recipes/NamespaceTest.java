@@ -23,7 +23,7 @@ class NamespaceTest {
     assertThat(balsa.set(name, Long.class).add(1L)).isTrue();
     balsa.deque(name, Long.class).addLast(1L);
     assertThat(balsa.deque(name, Long.class).size()).isOne();
-    assertThat(balsa.counter(name).add(1)).isOne();
+    assertThat(balsa.counter(name).addAndGet(1)).isOne();
     assertThat(balsa.ids(name).next()).isOne();
     balsa.queue(name, Long.class).put(1L);
     assertThat(balsa.queue(name, Long.class).receive().attempt()).isOne();
