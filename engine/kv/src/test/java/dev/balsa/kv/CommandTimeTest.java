@@ -75,59 +75,61 @@ class CommandTimeTest {
       long beforeLongKeys = store.revision();
       load(directory, 15_500, i -> Fixtures.put("x" + i % 500 + "\0".repeat(1000), ""));
 
-      Map<String, Request> commands = new LinkedHashMap<>();
-      commands.put("empty prefixes at revision 2", nested(() -> Fixtures.range("e", "f").at(2)));
-      commands.put("keys at a past revision", nested(() -> Fixtures.range(anyKey(), "").at(past)));
-      commands.put(
-          "counts at a past revision", nested(() -> Fixtures.range("k", "l").at(past).counting()));
-      commands.put(
-          "long keys with many versions",
-          nested(() -> Fixtures.range("x", "y").at(beforeLongKeys).counting()));
-      commands.put("comparisons of values", comparisons("v", "w", Compare.Target.VALUE));
-      commands.put("comparisons of revisions", comparisons("k", "l", Compare.Target.MOD));
-      commands.put(
-          "comparisons among deleted keys",
-          nested(() ->
-              new TxnRequest(
-                  comparisons("t", "u", Compare.Target.MOD).compare().subList(0, 1),
-                  List.of(),
-                  List.of())));
-      commands.put(
-          "one comparison of all keys",
-          new TxnRequest(
-              comparisons("k", "l", Compare.Target.MOD).compare().subList(0, 1),
-              List.of(),
-              List.of()));
-      commands.put(
-          "sorts",
-          nested(() ->
-              Fixtures.range("k", "l").sorted(SortTarget.MOD, SortOrder.DESCEND).withLimit(1)));
-      commands.put(
-          "sorts by value",
-          nested(() ->
-              Fixtures.range("v", "w").sorted(SortTarget.VALUE, SortOrder.DESCEND).withLimit(1)));
-      commands.put(
-          "last keys",
-          nested(() ->
-              Fixtures.range("k", anyKey())
-                  .sorted(SortTarget.KEY, SortOrder.DESCEND)
-                  .withLimit(1)));
-      commands.put("first keys", nested(() -> Fixtures.range(anyKey(), "l").withLimit(1)));
-      int[] next = {0};
-      commands.put("puts", nested(() -> Fixtures.put(key(next[0]++ * 37), "v").withPrevKv()));
-      commands.put(
-          "deletions of short ranges",
-          nested(() -> {
-            String key = anyKey();
-            return Fixtures.delete(key, key + "x");
-          }));
-      commands.put("deletion of a range", Fixtures.delete("k", "l"));
-      commands.put("revocation", new LeaseRevokeRequest(LEASE));
-      commands.put("compaction", new CompactionRequest(store.revision()));
       List<Long> millis = new ArrayList<>();
-      commands.forEach((name, request) -> millis.add(millis(name, request)));
+      commands(past, beforeLongKeys).forEach((name, request) -> millis.add(millis(name, request)));
       assertThat(millis).allMatch(each -> each < 4000);
     }
+  }
+
+  private Map<String, Request> commands(long past, long beforeLongKeys) {
+    Map<String, Request> commands = new LinkedHashMap<>();
+    commands.put("empty prefixes at revision 2", nested(() -> Fixtures.range("e", "f").at(2)));
+    commands.put("keys at a past revision", nested(() -> Fixtures.range(anyKey(), "").at(past)));
+    commands.put(
+        "counts at a past revision", nested(() -> Fixtures.range("k", "l").at(past).counting()));
+    commands.put(
+        "long keys with many versions",
+        nested(() -> Fixtures.range("x", "y").at(beforeLongKeys).counting()));
+    commands.put("comparisons of values", comparisons("v", "w", Compare.Target.VALUE));
+    commands.put("comparisons of revisions", comparisons("k", "l", Compare.Target.MOD));
+    commands.put(
+        "comparisons among deleted keys",
+        nested(() ->
+            new TxnRequest(
+                comparisons("t", "u", Compare.Target.MOD).compare().subList(0, 1),
+                List.of(),
+                List.of())));
+    commands.put(
+        "one comparison of all keys",
+        new TxnRequest(
+            comparisons("k", "l", Compare.Target.MOD).compare().subList(0, 1),
+            List.of(),
+            List.of()));
+    commands.put(
+        "sorts",
+        nested(
+            () -> Fixtures.range("k", "l").sorted(SortTarget.MOD, SortOrder.DESCEND).withLimit(1)));
+    commands.put(
+        "sorts by value",
+        nested(() ->
+            Fixtures.range("v", "w").sorted(SortTarget.VALUE, SortOrder.DESCEND).withLimit(1)));
+    commands.put(
+        "last keys",
+        nested(() ->
+            Fixtures.range("k", anyKey()).sorted(SortTarget.KEY, SortOrder.DESCEND).withLimit(1)));
+    commands.put("first keys", nested(() -> Fixtures.range(anyKey(), "l").withLimit(1)));
+    int[] next = {0};
+    commands.put("puts", nested(() -> Fixtures.put(key(next[0]++ * 37), "v").withPrevKv()));
+    commands.put(
+        "deletions of short ranges",
+        nested(() -> {
+          String key = anyKey();
+          return Fixtures.delete(key, key + "x");
+        }));
+    commands.put("deletion of a range", Fixtures.delete("k", "l"));
+    commands.put("revocation", new LeaseRevokeRequest(LEASE));
+    commands.put("compaction", new CompactionRequest(store.revision()));
+    return commands;
   }
 
   private long millis(String name, Request request) {

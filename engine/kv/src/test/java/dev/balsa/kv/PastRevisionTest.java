@@ -16,6 +16,7 @@ import dev.balsa.kv.table.BlockCache;
 import dev.balsa.kv.table.Table;
 import dev.balsa.kv.table.TableName;
 import dev.balsa.kv.table.TableSettings;
+import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,7 @@ class PastRevisionTest {
   private final RecentCounts counts = new RecentCounts();
 
   @ParameterizedTest
-  @CsvSource({"1, 900, 5, 64", "2, 1500, 40, 64", "3, 75000, 3000, 1024"})
+  @CsvSource({"1, 900, 5, 64", "2, 1500, 40, 64", "3, 10000, 1000, 256"})
   void readsMatchCopiesAndCostTheSameWithTables(
       long seed, int steps, int spillChanges, int blockBytes) {
     SplittableRandom random = new SplittableRandom(seed);
@@ -68,6 +69,13 @@ class PastRevisionTest {
       }
     }
     assertThat(inTables.store.view().tables().of(TableName.Kind.VERSIONS)).isNotEmpty();
+  }
+
+  /** The history in memory gets runs of the largest size. */
+  @Test
+  @FaultsTest
+  void readsMatchCopiesInALongHistory() {
+    readsMatchCopiesAndCostTheSameWithTables(4, 75_000, 3000, 1024);
   }
 
   private Request compaction() {

@@ -31,6 +31,7 @@ import dev.balsa.server.limits.OpenFiles;
 import dev.balsa.server.rpc.Protos;
 import dev.balsa.server.transport.GatewayPaths;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.math.BigInteger;
@@ -63,6 +64,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that an open, idle connection holds as much after many messages as after one: memory,
  * pinned files, file descriptors and client sessions.
  */
+@SystemTest
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConservedChargesTest {
   /** The budget does not see the first 6 KiB of a connection, so a leak must add up to more. */

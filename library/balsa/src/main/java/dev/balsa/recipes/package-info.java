@@ -11,8 +11,8 @@
  *
  * <p>Every read has a budget. A client receives at most 32 MiB or 250,000 keys in one read, and a
  * member at most a sixth of its heap, but between 16 and 256 MiB. The reads of a transaction may
- * total 32 MiB. A larger read fails with the reason {@code TOO_LARGE}. Pages and the iterators of
- * views stay within the budget for a structure of any size.
+ * total 32 MiB. A larger read fails with the reason {@code TOO_LARGE}. Outside a transaction, pages
+ * and the iterators of views stay within the budget for a structure of any size.
  *
  * <p>In a transaction, a write that returns no result does not conflict with other writers. With
  * etcd, additions to a counter, deque or queue are the exception.

@@ -74,7 +74,7 @@ final class SnippetsTest {
         Bytes command;
         void export(long token) {}
         void migrate(long token) {}
-        void startScheduler(long token) {}
+        void startScheduler(dev.balsa.recipes.Hold hold) {}
         void stopScheduler() {}
       }
       """;

@@ -32,6 +32,7 @@ interface CallbackContract extends Deployment {
     private static final long serialVersionUID = 1;
   }
 
+  @SuppressWarnings("TypeParameterUnusedInFormals") // It never returns.
   private static <T> T fail() {
     throw new PlantedError();
   }

@@ -17,6 +17,7 @@ import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,7 +85,8 @@ class ClientPortTest extends ContractSuite {
                 .namespace("shop")
                 .machine(Ledger::new)
                 .start();
-        var port = ClientPort.open(member, new InetSocketAddress("127.0.0.1", 0))) {
+        var port =
+            ClientPort.open(member, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
       assertThat(member.waitUntilReady(Await.TIMEOUT)).isTrue();
       enableAuthentication(port.address(), "/namespace/shop/");
       var builder = client(List.of(port.address())).credentials("ann", PASSWORD);

@@ -307,7 +307,8 @@ abstract class ContractSuite
   /** Returns the port of a server for a {@link #configuredClient}. */
   final InetSocketAddress port(LocalMember member) {
     return CONFIGURATION.tls()
-        ? new InetSocketAddress("127.0.0.1", tlsPorts.get((int) member.id() - 1))
+        ? new InetSocketAddress(
+            InetAddress.getLoopbackAddress(), tlsPorts.get((int) member.id() - 1))
         : member.clientAddress();
   }
 

@@ -74,6 +74,8 @@ interface LargeDataContract extends Deployment {
 
     assertRejected(
         TOO_LARGE, () -> first().transaction(tx -> map.within(tx).asMap().containsValue(-1)));
+    assertThat(first().<Integer>transaction(tx -> map.within(tx).page(500).entries().size()))
+        .isPositive();
     first()
         .transaction(tx -> {
           assertThat(map.within(tx).size()).isEqualTo(NUMBERS.size());

@@ -110,7 +110,8 @@ class LargerThanHeapTest {
       long size = balsa.transaction(tx -> map.within(tx).size());
       assertThat(size).isEqualTo(VALUES);
       assertRejected(
-          TOO_LARGE, () -> balsa.transaction(tx -> map.within(tx).asMap().containsValue("")));
+          TOO_LARGE,
+          () -> balsa.transaction(tx -> map.within(tx).asMap().containsValue(new byte[0])));
     }
   }
 }

@@ -8,10 +8,13 @@ import dev.balsa.recipes.MapChange;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.testing.Await;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What an update does besides changing the value. */
@@ -70,5 +73,30 @@ interface UpdateContract extends Deployment {
     assertThat(map.compute("absent", _ -> null, Duration.ofSeconds(1))).isNull();
     Await.until("two entries expire", () -> map.size() == 1);
     assertThat(map.get("extended")).isEqualTo(2);
+  }
+
+  @Test
+  default void transactionReplacesAMapThatItHasRead() {
+    DistributedMap<String, Integer> map = first().map(newName(), Integer.class);
+    Map<String, Integer> entries = new HashMap<>();
+    IntStream.range(0, 123).forEach(i -> entries.put("k" + i, i));
+    map.putAll(entries);
+    entries.replaceAll((key, value) -> value + 1);
+    first()
+        .transaction(tx -> {
+          int size = map.within(tx).all().size();
+          map.within(tx).clear();
+          map.within(tx).putAll(entries);
+          return size;
+        });
+    assertThat(map.all()).isEqualTo(entries);
+  }
+
+  @Test
+  default void filterOfARemovalMayModifyItsArgument() {
+    DistributedMap<String, int[]> map = first().map(newName(), int[].class);
+    map.put("k", new int[] {1});
+    assertThat(map.asMap().values().removeIf(count -> --count[0] == 0)).isTrue();
+    assertThat(map.size()).isZero();
   }
 }

@@ -1,6 +1,7 @@
 package dev.balsa.testkit;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.machine.MachineCommand;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberSettings;
@@ -84,7 +85,9 @@ final class SimulatedServer {
       case TxnRequest txn when txn.isReadOnly() ->
           // As in etcd, a transaction without ranges counts as serializable.
           view(txn.isSerializable() || (txn.success().isEmpty() && txn.failure().isEmpty()))
-              .thenApply(view -> view.txn(txn, RequestBudget.unlimited()));
+              .thenApply(view ->
+                  view.txn(
+                      txn, new RequestBudget(Long.MAX_VALUE, Backend.READ_BYTES_MAX, () -> false)));
       case RequestOp op when !(op instanceof AddRequest || op instanceof PutSequentialRequest) ->
           write(op);
       case LeaseGrantRequest grant -> write(grant);

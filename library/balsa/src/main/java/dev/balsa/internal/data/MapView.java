@@ -5,6 +5,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.exception.CodecException;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.RangeIterator;
+import dev.balsa.kv.requests.KeyValue;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
@@ -144,8 +145,12 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, 
   /** Removes the entries that pass a test, unless their values have changed since. */
   private boolean removeEntries(Predicate<? super Entry<K, V>> filter) {
     boolean isChanged = false;
-    for (Entry<K, V> entry : entrySet()) {
-      isChanged |= filter.test(entry) && map.remove(entry.getKey(), entry.getValue());
+    for (Iterator<KeyValue> pairs = map.iterator(map.all, pair -> pair); pairs.hasNext(); ) {
+      KeyValue pair = pairs.next();
+      // The filter gets its own copy, which it may modify.
+      isChanged |=
+          filter.test(new WrittenEntry(map.key(pair), map.decode(pair)))
+              && map.remove(map.key(pair), map.decode(pair));
     }
     return isChanged;
   }

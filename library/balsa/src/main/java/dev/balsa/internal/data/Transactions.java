@@ -1,7 +1,6 @@
 package dev.balsa.internal.data;
 
 import dev.balsa.exception.RejectedException;
-import dev.balsa.internal.backend.Subjects;
 import dev.balsa.internal.requests.ContentionBackoff;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.TransactionRequests;
@@ -37,10 +36,7 @@ public record Transactions(Requests requests) {
         buffer.end();
       }
       if (requests.isOver(deadlineNanos)) {
-        throw new RejectedException(
-            RejectedException.Reason.CONFLICT,
-            "the transaction kept conflicting with concurrent writes; it is safe to retry"
-                + Subjects.of(buffer.readKeys()));
+        throw buffer.lastFailure();
       }
       pause(lost);
     }

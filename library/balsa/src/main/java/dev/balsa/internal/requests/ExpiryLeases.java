@@ -1,6 +1,7 @@
 package dev.balsa.internal.requests;
 
 import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.LeaseGrantRequest;
@@ -49,7 +50,18 @@ public final class ExpiryLeases {
       this.sentNanos = requests.threads().nanos();
       this.sentWallMillis = requests.threads().wallMillis();
       var grant = requests.write(new LeaseGrantRequest(id, seconds), LeaseGrantResponse.class);
-      this.granted = grant.as(LeaseGrantResponse::id).send();
+      this.granted = grant.as(LeaseGrantResponse::id).send().exceptionally(Shared::notDone);
+    }
+
+    /** The write that waits for a lease has not been sent, even if the grant is in doubt. */
+    private static Long notDone(Throwable thrown) {
+      RuntimeException failure = Failures.convert(thrown);
+      throw failure instanceof UnknownOutcomeException
+          ? new RejectedException(
+              RejectedException.Reason.UNAVAILABLE,
+              "cannot get a lease; it is safe to retry",
+              failure)
+          : failure;
     }
 
     /** Allows for 1% of drift, and for a suspension, which only the wall clock may count. */
@@ -99,7 +111,7 @@ public final class ExpiryLeases {
       shared = share(checked(timeToLive).toNanos());
       try {
         CompletableFuture<Long> granted = shared.granted;
-        return write.apply(requests.result(() -> granted));
+        return write.apply(requests.reading(() -> granted));
       } catch (RejectedException rejected) {
         discardOrThrow(rejected, Set.of(shared.id));
       }

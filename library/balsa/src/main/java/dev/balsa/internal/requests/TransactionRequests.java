@@ -3,6 +3,7 @@ package dev.balsa.internal.requests;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Backend;
+import dev.balsa.internal.backend.Subjects;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
@@ -88,6 +89,7 @@ public final class TransactionRequests implements StoreRequests {
   private long putCount;
   private long fetchedBytes;
   private boolean isCompacted;
+  private boolean hasLeaseEnded;
   private boolean isOver;
 
   public TransactionRequests(Requests cluster, ContentionBackoff.Permit call) {
@@ -107,7 +109,7 @@ public final class TransactionRequests implements StoreRequests {
 
   @Override
   public PendingResult<?, RangeResponse> range(RangeRequest range) {
-    return result(() -> read(range));
+    return result(() -> read(range)).about(range);
   }
 
   @Override
@@ -376,10 +378,11 @@ public final class TransactionRequests implements StoreRequests {
         firstPair =
             range.rangeEnd().isEmpty() && needsValues(range) ? KeyHandle.first(response) : null;
       }
-      fetchedBytes += response.kvs().stream().mapToLong(KeyValue::sizeBytes).sum();
-      if (fetchedBytes > Backend.READ_BYTES_MAX) {
+      long bytes = response.kvs().stream().mapToLong(KeyValue::sizeBytes).sum();
+      if (fetchedBytes + bytes > Backend.READ_BYTES_MAX) {
         throw new KvException(KvError.RESPONSE_TOO_LARGE);
       }
+      fetchedBytes += bytes;
       fetched.put(range, response);
     }
     return response;
@@ -405,9 +408,17 @@ public final class TransactionRequests implements StoreRequests {
     return isCompacted;
   }
 
-  /** Returns the keys and prefixes on which the commit depends. */
-  public Stream<Bytes> readKeys() {
-    return conditions.stream().map(Compare::key);
+  /** Returns the exception for a transaction that gives up after this attempt has failed. */
+  public RejectedException lastFailure() {
+    return hasLeaseEnded
+        ? new RejectedException(
+            RejectedException.Reason.UNAVAILABLE,
+            "a time to live elapsed before the transaction could commit"
+                + Subjects.of(written.keySet().stream()))
+        : new RejectedException(
+            RejectedException.Reason.CONFLICT,
+            "the transaction kept conflicting with concurrent writes; it is safe to retry"
+                + Subjects.of(conditions.stream().map(Compare::key)));
   }
 
   public boolean hasWrites() {
@@ -434,6 +445,7 @@ public final class TransactionRequests implements StoreRequests {
       Stream<Long> leases =
           written.values().stream().flatMap(Optional::stream).map(KeyValue::lease);
       cluster.expiryLeases().discardOrThrow(rejected, leases.collect(Collectors.toSet()));
+      hasLeaseEnded = true;
       return false;
     }
   }
@@ -457,14 +469,19 @@ public final class TransactionRequests implements StoreRequests {
       }
       operations.add(new DeleteRangeRequest(from, Objects.requireNonNull(range.to()), false));
     }
-    if (!cleared.isEmpty() && operations.size() + writes.size() > cluster.backend().txnOpsMax()) {
-      // The limit applies to each nested transaction separately.
-      return List.of(
-          new TxnRequest(List.of(), operations, List.of()),
-          new TxnRequest(List.of(), writes, List.of()));
-    }
     operations.addAll(writes);
-    return operations;
+    int max = cluster.backend().txnOpsMax();
+    if (cleared.isEmpty() || operations.size() <= max) {
+      return operations;
+    }
+    // A nested transaction may have what its parent's conditions or operations leave of the limit.
+    int size = Math.max(1, max - Math.max(conditions.size(), max / 2));
+    List<RequestOp> nested = new ArrayList<>();
+    for (int from = 0; from < operations.size(); from += size) {
+      List<RequestOp> part = operations.subList(from, Math.min(from + size, operations.size()));
+      nested.add(new TxnRequest(List.of(), part, List.of()));
+    }
+    return nested;
   }
 
   /** Sends the commit, and takes part in the backoff if the first key read is also replaced. */

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 @BalsaTest(members = 1)
 @SuppressWarnings("LockNotBeforeTry") // The tests omit calls of unlock on purpose.
 class FailureCleanupTest {
-  private static final RejectedException DENIED =
+  private final RejectedException denied =
       new RejectedException(RejectedException.Reason.PERMISSION_DENIED, "planted");
 
   private final List<WatchListener> watches = new ArrayList<>();
@@ -118,7 +118,7 @@ class FailureCleanupTest {
   @Test
   void keyIsDeletedAfterItsWatchFails() throws Exception {
     Hold hold = lockWithFaults().acquire();
-    watches.getLast().onFailure(DENIED);
+    watches.getLast().onFailure(denied);
     assertThat(hold.isHeld()).isFalse();
     assertThat(other.lock("l").tryAcquire(ofSeconds(5))).isNotNull();
   }
@@ -145,7 +145,7 @@ class FailureCleanupTest {
                 watches.add((WatchListener) arguments[2]);
               }
               return areWritesDenied && method.getName().equals("write")
-                  ? CompletableFuture.failedFuture(DENIED)
+                  ? CompletableFuture.failedFuture(denied)
                   : method.invoke(real, arguments);
             });
     Requests requests = new Requests((Backend) backend);

@@ -10,6 +10,7 @@ import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +20,7 @@ class NamespaceTest {
   private static void useEverything(Balsa balsa, String name) throws Exception {
     assertThat(balsa.value(name, Long.class).get()).isNull();
     balsa.value(name, Long.class).set(1L);
-    assertThat(balsa.map(name, Long.class).putIfAbsent("k", 1L, ofSeconds(600))).isNull();
+    assertThat(balsa.map(name, Long.class).putIfAbsent("k", 1L, Duration.ofMinutes(10))).isNull();
     assertThat(balsa.set(name, Long.class).add(1L)).isTrue();
     balsa.deque(name, Long.class).addLast(1L);
     assertThat(balsa.deque(name, Long.class).size()).isOne();
