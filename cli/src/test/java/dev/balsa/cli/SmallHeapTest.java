@@ -21,6 +21,7 @@ import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.MemberCommand;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.CampaignOnly;
 import dev.balsa.testing.Sources;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Files;
@@ -69,6 +70,7 @@ class SmallHeapTest {
   }
 
   @Test
+  @CampaignOnly
   void requestsCostWhatTheyAskForInALargeStore() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, command(256, "2GiB"), directory)) {
       EtcdClient client = cluster.client(1);

@@ -44,6 +44,9 @@ import java.util.stream.Stream;
 
 /** The attacks. docs/internals/faults.md describes them. */
 final class Attacks {
+  /** The most scans of the same keys that a member accepts in one transaction. */
+  private static final int SCANS = 9;
+
   private static final int MB = 1_000_000;
   private static final int HOUR_SECONDS = 3600;
 
@@ -252,13 +255,19 @@ final class Attacks {
                 RESPONSES,
                 2,
                 a -> {
-                  abandon(a, Rpc.TXN, Messages.sortedReads(SMALL, 16));
+                  abandon(a, Rpc.TXN, Messages.sortedReads(SMALL, SCANS));
                   abandon(a, Rpc.HASH_KV, HashKVRequest.getDefaultInstance());
                 })
             .with(Trait.MANY_KEYS),
         new Attack(
                 "expensive-writes",
                 RESPONSES,
+                1,
+                a -> abandon(a, Rpc.TXN, Messages.comparisons(SMALL, SCANS, put(ATTACKER, 1))))
+            .with(Trait.MANY_KEYS),
+        new Attack(
+                "too-expensive-writes",
+                ERRORS,
                 1,
                 a -> abandon(a, Rpc.TXN, Messages.comparisons(SMALL, 16, put(ATTACKER, 1))))
             .with(Trait.MANY_KEYS),

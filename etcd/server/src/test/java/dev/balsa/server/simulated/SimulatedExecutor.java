@@ -1,13 +1,14 @@
 package dev.balsa.server.simulated;
 
 import io.netty.util.concurrent.AbstractEventExecutor;
+import io.netty.util.concurrent.DefaultPromise;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.Delayed;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** An event loop without a thread or timers. Not thread-safe. */
 final class SimulatedExecutor extends AbstractEventExecutor {
@@ -38,11 +39,30 @@ final class SimulatedExecutor extends AbstractEventExecutor {
 
   /** Drops a delayed task, because the services compute their delays from the real clock. */
   @Override
-  public @Nullable ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+  public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
     if (delay == 0) {
       execute(task);
     }
-    return null;
+    return new Timer(this);
+  }
+
+  /** A timer that can only be canceled. */
+  @SuppressWarnings("ComparableType") // Delayed determines the type argument.
+  private static final class Timer extends DefaultPromise<Object>
+      implements ScheduledFuture<Object> {
+    Timer(SimulatedExecutor loop) {
+      super(loop);
+    }
+
+    @Override
+    public long getDelay(TimeUnit unit) {
+      return Long.MAX_VALUE;
+    }
+
+    @Override
+    public int compareTo(Delayed other) {
+      return Long.compare(Long.MAX_VALUE, other.getDelay(TimeUnit.NANOSECONDS));
+    }
   }
 
   @Override
