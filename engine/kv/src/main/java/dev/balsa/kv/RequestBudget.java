@@ -123,8 +123,8 @@ public final class RequestBudget {
   }
 
   /**
-   * Lets a response above 256 KiB contain a {@link PairList}, which reads its pairs from the view
-   * while the caller iterates. Those reads are not charged.
+   * Lets a response above 256 KiB contain a {@link dev.balsa.kv.responses.PairList}, which reads
+   * its pairs from the view while the caller iterates. Those reads are not charged.
    *
    * @param listener receives the memory that the request needs, in bytes, before it is filled. It
    *     may throw an exception to stop the request
