@@ -11,6 +11,9 @@ module dev.balsa {
   exports dev.balsa.exception;
   exports dev.balsa.recipes;
   exports dev.balsa.telemetry;
+  exports dev.balsa.internal.backend to
+      dev.balsa.client,
+      dev.balsa.testkit;
   exports dev.balsa.internal.machine to
       dev.balsa.testkit;
   exports dev.balsa.internal.member to
