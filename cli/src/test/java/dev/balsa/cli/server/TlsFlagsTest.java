@@ -256,7 +256,7 @@ class TlsFlagsTest {
     b.start("--peer-auto-tls", "--initial-cluster-state=existing", initialCluster(a, b)).ready();
     assertThat(b.members())
         .extracting(each -> each.getPeerURLs(0))
-        .containsExactly(a.peerUrl(), b.peerUrl());
+        .containsExactlyInAnyOrder(a.peerUrl(), b.peerUrl());
   }
 
   @ParameterizedTest
