@@ -40,6 +40,24 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- 'lab code' gives students the sources of its API, for the Javadoc. -->
+      <resource>
+        <directory>src/main/java</directory>
+        <includes>
+          <include>dev/balsa/lab/raft/*.java</include>
+        </includes>
+        <excludes>
+          <exclude>**/package-info.java</exclude>
+        </excludes>
+      </resource>
+    </resources>
+  </build>
+
   <profiles>
     <!-- The fuzz targets reuse this module's fixtures. -->
     <profile>

@@ -14,4 +14,6 @@ module dev.balsa.core {
       dev.balsa.testkit;
   exports dev.balsa.core.json to
       dev.balsa;
+  exports dev.balsa.core.safety to
+      dev.balsa.simulator;
 }

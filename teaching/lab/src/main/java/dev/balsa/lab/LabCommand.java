@@ -49,6 +49,7 @@ import picocli.CommandLine.Option;
     },
     subcommands = {
       InitCommand.class,
+      CodeCommand.class,
       DirectoryCommands.Reset.class,
       DirectoryCommands.Ps.class,
       DirectoryCommands.Stop.class,

@@ -1,5 +1,6 @@
 package dev.balsa.lab;
 
+import dev.balsa.lab.code.Checker;
 import dev.balsa.lab.evidence.Browser;
 import dev.balsa.lab.evidence.EvidencePage;
 import dev.balsa.lab.grading.ChallengeJar;
@@ -58,7 +59,7 @@ final class SubmissionCommands {
     }
   }
 
-  /** The output and the error handling that the three commands share. */
+  /** The output and the error handling that the commands on a student's work share. */
   @SuppressWarnings("NullAway.Init") // picocli injects the spec
   abstract static class SubmissionCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
@@ -91,8 +92,8 @@ final class SubmissionCommands {
       return spec.commandLine().getErr();
     }
 
-    Grading grading(Course course, boolean needsQuiz) {
-      return new Grading(course, needsQuiz, challengeJar, Grading.DEFAULT_TIMEOUT);
+    Grading grading(Course course, boolean needsQuiz, @Nullable Checker checker) {
+      return new Grading(course, needsQuiz, challengeJar, checker, Grading.DEFAULT_TIMEOUT);
     }
 
     void print(Result result) {
@@ -120,6 +121,11 @@ final class SubmissionCommands {
                         + " of "
                         + Challenges.COUNT
                         + " solved.");
+        out()
+            .println(
+                result.code() == null
+                    ? "Code: none. If you did 'lab code', copy MyRaft.java into the working directory."
+                    : "Code: MyRaft.java is included. To check it: balsa lab code");
       }
       result.notes().forEach(note -> out().println("Note: " + note));
     }
@@ -138,6 +144,14 @@ final class SubmissionCommands {
       return directory == null ? Course.DEFAULT : Course.of(directory);
     } catch (IOException invalid) {
       throw new ExitException(ExitCode.USAGE, invalid.getMessage());
+    }
+  }
+
+  static Checker checker() throws ExitException, InterruptedException {
+    try {
+      return Checker.find();
+    } catch (IOException noJdk) {
+      throw new ExitException(ExitCode.USAGE, noJdk.getMessage());
     }
   }
 
@@ -170,8 +184,7 @@ final class SubmissionCommands {
       mixinStandardHelpOptions = true,
       description = {
         "Checks the working directory and creates the archive to submit.",
-        "The archive contains the nodes' files, a report, and quiz.json and challenges.txt if they "
-            + "are in the directory.",
+        "The archive contains the nodes' files, a report, and quiz.json, challenges.txt and MyRaft.java if they are in the directory.",
         "Exit codes: 1 a check failed, 2 invalid usage, 3 a node is still running."
       })
   static final class Submit extends SubmissionCommand {
@@ -291,7 +304,7 @@ final class SubmissionCommands {
       }
       // For an archive, this is the working directory in which 'lab submit' left it.
       Path directory = Files.isDirectory(path) ? path : path.resolveSibling("");
-      Result result = grading(course(profile, directory), false).check(path);
+      Result result = grading(course(profile, directory), false, null).check(path);
       if (json) {
         out().println(GradeTable.json(result).end());
       } else {
@@ -307,7 +320,7 @@ final class SubmissionCommands {
       description = {
         "Grades a class and prints one row per student.",
         "Searches a directory or ZIP file, such as a bulk download from Moodle, Canvas or "
-            + "Blackboard, and grades each student's newest upload. Nothing in an upload is executed.",
+            + "Blackboard, and grades each student's newest upload. Nothing in an upload is executed without --run-code.",
         "Exit codes: 0 the class was graded, even if students failed; 1 no submission was found, or "
             + "the challenges cannot be replayed; 2 invalid usage."
       },
@@ -346,6 +359,12 @@ final class SubmissionCommands {
     @Option(names = "--need-quiz", description = "Fail students who have no valid quiz.json.")
     private boolean needsQuiz;
 
+    @Option(
+        names = "--run-code",
+        description =
+            "Run each student's MyRaft.java in a separate JVM, and count the stages that it passes. Use a container or a virtual machine: the code is untrusted.")
+    private boolean runsCode;
+
     @Override
     ExitCode run() throws ExitException, IOException, InterruptedException {
       requireExists(download);
@@ -360,7 +379,9 @@ final class SubmissionCommands {
             "Cannot write reports to " + shown(reports) + ". Choose a directory with --reports.");
       }
       ProgressBar progress = new ProgressBar(err(), ProgressBar.standardErrorIsTerminal());
-      List<Row> rows = grading(course, needsQuiz).grade(download, reports, progress);
+      List<Row> rows =
+          grading(course, needsQuiz, runsCode ? checker() : null)
+              .grade(download, reports, progress);
       Optional<String> failure = challengeJar.failure();
       if (failure.isPresent()) {
         // A table would show every student with no solved challenge.

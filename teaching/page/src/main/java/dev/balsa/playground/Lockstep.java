@@ -3,6 +3,7 @@ package dev.balsa.playground;
 import dev.balsa.core.MemberState;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.Settings;
+import dev.balsa.core.safety.Violation;
 import java.util.function.Consumer;
 
 /**

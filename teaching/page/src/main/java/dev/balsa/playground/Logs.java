@@ -39,11 +39,4 @@ final class Logs {
     }
     return began;
   }
-
-  static boolean same(Entry one, Entry other) {
-    return one.index() == other.index()
-        && one.term() == other.term()
-        && one.kind() == other.kind()
-        && one.payload().equals(other.payload());
-  }
 }

@@ -8,7 +8,9 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.core.Message;
 import dev.balsa.core.RoleName;
-import dev.balsa.playground.Violation.Property;
+import dev.balsa.core.safety.SafetyProperties;
+import dev.balsa.core.safety.Violation;
+import dev.balsa.core.safety.Violation.Property;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,11 +22,9 @@ import java.util.function.Consumer;
  * violation is reported to a listener, which may throw.
  *
  * <p>The checked log of a member includes all entries that its core has submitted to the disk,
- * synced or not. Log Matching is checked by induction: all entries with the same index and term
- * must be equal and must follow an entry of the same term.
+ * synced or not.
  */
 final class SafetyChecker {
-  private static final int MEMBERS = 16;
 
   private static final class View {
     private List<Entry> log = new ArrayList<>();
@@ -32,6 +32,7 @@ final class SafetyChecker {
     private Configuration inForce;
     private HardState promised = HardState.INITIAL;
     private boolean leads;
+    private long term;
     private long commitIndex;
 
     View(Configuration initial) {
@@ -39,15 +40,6 @@ final class SafetyChecker {
       this.inForce = initial;
     }
   }
-
-  private record Place(long index, long term) implements Comparable<Place> {
-    @Override
-    public int compareTo(Place other) {
-      return term != other.term ? Long.compare(term, other.term) : Long.compare(index, other.index);
-    }
-  }
-
-  private record Known(Entry entry, long termBefore) {}
 
   /** Provides the synced entries of each member; entry i is at position i - 1. */
   interface Disks {
@@ -57,15 +49,16 @@ final class SafetyChecker {
   private final Disks disks;
   private final Consumer<Violation> listener;
   private final Map<Long, View> views = new TreeMap<>();
-  private final Map<Long, Long> leaders = new TreeMap<>();
-  private final Map<Long, Long> votes = new TreeMap<>();
-  private final Map<Place, Known> entries = new TreeMap<>();
+
   private final Map<Long, Long> reads = new TreeMap<>();
-  private final List<Entry> committed = new ArrayList<>();
+  private final SafetyProperties properties;
+  private final List<Entry> committed;
 
   SafetyChecker(Configuration initial, Disks disks, Consumer<Violation> listener) {
     this.listener = listener;
     this.disks = disks;
+    this.properties = new SafetyProperties(listener);
+    this.committed = properties.committed();
     for (long member : initial.voters()) {
       views.put(member, new View(initial));
     }
@@ -89,6 +82,7 @@ final class SafetyChecker {
     view.leads = false;
     view.commitIndex = 0;
     view.promised = state;
+    view.term = state.term();
   }
 
   /** Called when a member stops and loses its unsynced writes. */
@@ -133,30 +127,9 @@ final class SafetyChecker {
 
   private void roleChanged(long member, View view, Effect.RoleChanged changed) {
     view.leads = changed.role() == RoleName.LEADER;
-    if (!view.leads) {
-      return;
-    }
-    Long other = leaders.put(changed.term(), member);
-    if (other != null && other != member) {
-      report(
-          Property.ELECTION_SAFETY,
-          0,
-          "nodes " + other + " and " + member + " were both elected in term " + changed.term());
-    }
-    for (Entry entry : committed) {
-      if (!Logs.holds(view.log, entry)) {
-        report(
-            Property.LEADER_COMPLETENESS,
-            entry.index(),
-            "node "
-                + member
-                + " leads term "
-                + changed.term()
-                + " without the committed entry "
-                + entry.index()
-                + " of term "
-                + entry.term());
-      }
+    view.term = changed.term();
+    if (view.leads) {
+      properties.elected(member, view.term, entry -> Logs.holds(view.log, entry));
     }
   }
 
@@ -176,16 +149,16 @@ final class SafetyChecker {
       checkSnapshot(view, write.start());
     }
     for (Entry entry : write.entries()) {
-      if (view.leads && entry.index() <= view.log.size()) {
-        report(
-            Property.LEADER_APPEND_ONLY, entry.index(), "leader " + member + " truncated its log");
+      if (view.leads) {
+        properties.leaderWrote(member, entry.index(), view.log.size());
       }
       boolean cuts = entry.index() <= view.log.size();
       Logs.put(view.log, entry);
       if (cuts || entry.kind() == EntryKind.CONFIGURATION) {
         view.inForce = Logs.configuration(view.log, view.log.size(), view.began);
       }
-      checkLogMatching(view.log, entry);
+      properties.stored(
+          entry, entry.index() == 1 ? 0 : Logs.at(view.log, entry.index() - 1).term());
     }
   }
 
@@ -202,33 +175,12 @@ final class SafetyChecker {
     }
   }
 
-  private void checkLogMatching(List<Entry> log, Entry entry) {
-    long termBefore = entry.index() == 1 ? 0 : Logs.at(log, entry.index() - 1).term();
-    Place place = new Place(entry.index(), entry.term());
-    Known known = entries.get(place);
-    if (known == null) {
-      entries.put(place, new Known(entry, termBefore));
-    } else if (known.termBefore() != termBefore || !Logs.same(known.entry(), entry)) {
-      report(
-          Property.LOG_MATCHING,
-          entry.index(),
-          "two logs differ up to entry " + entry.index() + " of term " + entry.term());
-    }
-  }
-
   /** Called when a message is sent. A vote counts only once it has been sent. */
   void sent(Message message) {
     if (message instanceof Message.RequestVoteResponse response && response.granted()) {
-      voted(response.from(), response.term(), response.to());
+      properties.voted(response.from(), response.term(), response.to());
     } else if (message instanceof Message.RequestVote request) {
-      voted(request.from(), request.term(), request.from());
-    }
-  }
-
-  private void voted(long member, long term, long candidate) {
-    Long before = votes.put(term * MEMBERS + member, candidate);
-    if (before != null && before != candidate) {
-      report(Property.ONE_VOTE_PER_TERM, 0, "node " + member + " voted twice in term " + term);
+      properties.voted(request.from(), request.term(), request.from());
     }
   }
 
@@ -241,20 +193,8 @@ final class SafetyChecker {
       }
       if (i > committed.size()) {
         checkOnMajority(entry);
-        committed.add(entry);
-      } else if (!Logs.same(Logs.at(committed, i), entry)) {
-        report(
-            Property.STATE_MACHINE_SAFETY,
-            i,
-            "node "
-                + member
-                + " applied an entry of term "
-                + entry.term()
-                + " at index "
-                + i
-                + ", where another node applied an entry of term "
-                + Logs.at(committed, i).term());
       }
+      properties.committed(member, view.term, entry);
     }
     view.commitIndex = index;
   }

@@ -10,6 +10,7 @@ import dev.balsa.core.LogId;
 import dev.balsa.core.MemberState;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.core.RoleName;
+import dev.balsa.core.safety.Violation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -3,10 +3,15 @@ package dev.balsa.page;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.balsa.core.Bytes;
+import dev.balsa.core.RoleName;
+import dev.balsa.core.safety.Violation;
 import dev.balsa.page.challenge.Attempt;
 import dev.balsa.page.challenge.Challenge;
 import dev.balsa.page.challenge.LinkReplay;
 import dev.balsa.page.challenge.Move;
+import dev.balsa.playground.Lockstep;
+import dev.balsa.playground.World;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testing.Sources;
@@ -89,6 +94,59 @@ final class ChallengesTest {
       }
       assertThat(attempt.outcome()).as(attempt.detail()).isEqualTo(Attempt.Outcome.OPEN);
     }
+  }
+
+  @Test
+  void leaderOfAnEarlierTermNeedsNoEntryOfALaterTerm() {
+    // Node 2's vote for term 1 arrives after node 3 has won term 2 and committed an entry.
+    List<Violation> violations = new ArrayList<>();
+    Lockstep lockstep = new Lockstep(3, violations::add);
+    World world = lockstep.world();
+    lockstep.expireTimer(2);
+    for (int round = 0; round < 3; round++) {
+      lockstep.deliver();
+    }
+    assertThat(world.network().delay(1, 2, 1, 20 * Lockstep.ROUND_NANOS)).isTrue();
+    assertThat(world.network().drop(3, 2, 1)).isTrue();
+    world.cut(3, 2);
+    lockstep.expireTimer(3);
+    for (int round = 0; round < 30 && world.members().get(1).role() != RoleName.LEADER; round++) {
+      lockstep.deliver();
+    }
+    assertThat(world.members().get(1).role()).isEqualTo(RoleName.LEADER);
+    assertThat(world.committed().getLast().term()).isGreaterThan(world.members().get(1).term());
+    assertThat(violations).isEmpty();
+  }
+
+  /** An attempt hears only of its own goal, so this listens to every property. */
+  @Test
+  void randomRunsWithLongDelaysViolateNoProperty() {
+    Seeds.take(Effort.choose(150, 150, 20_000))
+        .forEach(seed -> {
+          Random random = new Random(seed);
+          Lockstep lockstep = new Lockstep(3, Violation::fail);
+          World world = lockstep.world();
+          for (int move = 0; move < 100; move++) {
+            int node = 1 + random.nextInt(3);
+            int other = 1 + (node + random.nextInt(2)) % 3;
+            switch (random.nextInt(16)) {
+              case 0, 1 -> lockstep.expireTimer(node);
+              case 2, 3, 4, 5 ->
+                  world
+                      .network()
+                      .delay(node, other, 1, random.nextLong(1, 30) * Lockstep.ROUND_NANOS);
+              case 6 -> world.cut(node, other);
+              case 7 -> {
+                world.kill(node);
+                world.start(node);
+                world.heal();
+              }
+              case 8 -> world.propose(node, List.of(Bytes.utf8("move " + move)));
+              default -> lockstep.deliver();
+            }
+            lockstep.settle();
+          }
+        });
   }
 
   @Test

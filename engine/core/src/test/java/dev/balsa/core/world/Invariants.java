@@ -8,31 +8,28 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.Message;
 import dev.balsa.core.Raft;
 import dev.balsa.core.RoleName;
-import java.util.ArrayList;
+import dev.balsa.core.safety.SafetyProperties;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongPredicate;
 
 /** Checks the properties of Figure 3, and Balsa's additional invariants, after every turn. */
 public final class Invariants {
-  private record Position(long index, long term) {}
-
-  private record Vote(long voter, long term) {}
-
-  private record Written(Entry entry, long termBefore) {}
 
   private final Map<Long, SimServer> servers;
   private final Members members;
-  private final Map<Long, Long> leaders = new HashMap<>();
-  private final Map<Vote, Long> votes = new HashMap<>();
-  private final Map<Position, Written> written = new HashMap<>();
+  private final SafetyProperties properties =
+      new SafetyProperties(
+          violation -> require(false, violation.property().title() + ": " + violation.detail()));
+  private final Set<Long> termsWon = new HashSet<>();
   private final Map<Long, Long> terms = new HashMap<>();
   private final Map<Long, Long> commits = new HashMap<>();
   private final Map<Long, Long> readsIssuedAt = new HashMap<>();
   private final Map<Long, Long> transfersOpen = new HashMap<>();
-  private final List<Entry> committed = new ArrayList<>();
-  private final List<Long> committedByTerm = new ArrayList<>();
+  private final List<Entry> committed = properties.committed();
 
   Invariants(Map<Long, SimServer> servers, Members members) {
     this.servers = servers;
@@ -148,19 +145,13 @@ public final class Invariants {
     if (changed.role() != RoleName.LEADER) {
       return;
     }
-    Long other = leaders.putIfAbsent(changed.term(), server.id());
-    require(
-        other == null,
-        "two leaders in term " + changed.term() + ": " + other + " and " + server.id());
-    for (Entry entry : committed) {
-      int at = (int) entry.index() - 1;
-      // A candidate that wins an older term after a later leader was elected need not have that
-      // leader's entries.
-      require(
-          changed.term() <= committedByTerm.get(at)
-              || (at < server.memory().size() && server.memory().get(at).equals(entry)),
-          "leader " + server.id() + " is missing committed " + entry);
-    }
+    require(termsWon.add(changed.term()), "two elections won in term " + changed.term());
+    properties.elected(
+        server.id(),
+        changed.term(),
+        entry ->
+            entry.index() <= server.memory().size()
+                && server.memory().get((int) entry.index() - 1).equals(entry));
   }
 
   /**
@@ -170,9 +161,7 @@ public final class Invariants {
     for (Entry entry : persist.entries()) {
       long termBefore =
           entry.index() == 1 ? 0 : server.memory().get((int) entry.index() - 2).term();
-      Written now = new Written(entry, termBefore);
-      Written first = written.putIfAbsent(new Position(entry.index(), entry.term()), now);
-      require(first == null || first.equals(now), "log matching: " + first + " and " + now);
+      properties.stored(entry, termBefore);
     }
     require(
         server.memory().size() >= committed(server),
@@ -191,15 +180,11 @@ public final class Invariants {
         "commit index exceeds the durable log of " + server.id());
     for (long i = committed(server) + 1; i <= index; i++) {
       Entry entry = server.disk().entries().get((int) i - 1);
-      if (i <= committed.size()) {
-        Entry known = committed.get((int) i - 1);
-        require(known.equals(entry), "two entries committed: " + known + " and " + entry);
-      } else {
+      if (i > committed.size()) {
         members.committed(entry);
         require(isOnQuorum(entry), "too few durable copies of committed " + entry);
-        committed.add(entry);
-        committedByTerm.add(server.raft().term());
       }
+      properties.committed(server.id(), server.raft().term(), entry);
     }
     commits.put(server.id(), index);
   }
@@ -221,12 +206,12 @@ public final class Invariants {
     switch (message) {
       case Message.RequestVote m -> {
         require(durable.term() >= m.term(), "vote requested before the term was durable");
-        vote(m.from(), m.term(), m.from());
+        properties.voted(m.from(), m.term(), m.from());
       }
       case Message.RequestVoteResponse m -> {
         if (m.granted()) {
           require(durable.term() >= m.term(), "vote granted before it was durable");
-          vote(m.from(), m.term(), m.to());
+          properties.voted(m.from(), m.term(), m.to());
         }
       }
       case Message.AppendEntriesResponse m -> {
@@ -245,13 +230,6 @@ public final class Invariants {
       }
       default -> {}
     }
-  }
-
-  private void vote(long voter, long term, long candidate) {
-    Long other = votes.putIfAbsent(new Vote(voter, term), candidate);
-    require(
-        other == null || other == candidate,
-        voter + " voted for " + other + " and " + candidate + " in term " + term);
   }
 
   void transferRequested(long id, long server) {

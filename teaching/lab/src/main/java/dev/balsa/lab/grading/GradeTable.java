@@ -1,6 +1,7 @@
 package dev.balsa.lab.grading;
 
 import dev.balsa.core.json.JsonWriter;
+import dev.balsa.lab.code.Stage;
 import dev.balsa.lab.submission.Challenges;
 import dev.balsa.lab.submission.Course;
 import dev.balsa.lab.submission.Inspection;
@@ -9,6 +10,7 @@ import dev.balsa.lab.submission.Step;
 import dev.balsa.lab.submission.Student;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /** Formats grades as text, CSV and JSON. */
@@ -29,7 +31,14 @@ public final class GradeTable {
     }
     headings.addAll(Inspection.PARTS);
     headings.addAll(List.of("quiz", "challenges"));
+    if (hasCode()) {
+      headings.add("code");
+    }
     return headings;
+  }
+
+  private boolean hasCode() {
+    return rows.stream().anyMatch(row -> row.result().code() != null);
   }
 
   /** Returns the cells up to the quiz. */
@@ -62,6 +71,9 @@ public final class GradeTable {
       List<String> cells = cells(row);
       cells.add(quiz == null ? "" : quiz.toString());
       cells.add(challenges == null ? "" : challenges.solved().size() + "/" + Challenges.COUNT);
+      if (hasCode()) {
+        cells.add(Objects.toString(result.code(), ""));
+      }
       cells.replaceAll(cell -> cell.isEmpty() ? "-" : cell);
       table.add(cells);
       if (!result.passed() || !result.notes().isEmpty()) {
@@ -122,6 +134,13 @@ public final class GradeTable {
       List<String> cells = cells(row);
       cells.add(quiz == null ? "" : Integer.toString(quiz.right()));
       cells.add(challenges == null ? "" : Integer.toString(challenges.solved().size()));
+      CodeResult code = result.code();
+      if (hasCode()) {
+        cells.add(
+            code != null && code.wasRun()
+                ? Integer.toString(code.passed())
+                : Objects.toString(code, ""));
+      }
       cells.add(result.fault());
       cells.add(String.join("; ", result.notes()));
       cells.addAll(List.of(row.account(), row.upload(), row.report()));
@@ -159,6 +178,7 @@ public final class GradeTable {
     Inspection.PARTS.forEach(part -> json.bool(part, Step.passed(result.steps(), part)));
     Quiz quiz = result.quiz();
     Challenges challenges = result.challenges();
+    CodeResult code = result.code();
     return json.json(
             "quiz",
             quiz == null
@@ -171,6 +191,15 @@ public final class GradeTable {
                 : new JsonWriter()
                     .array("solved", quoted(challenges.solved()))
                     .number("of", Challenges.COUNT)
+                    .end())
+        .json(
+            "code",
+            code == null
+                ? "null"
+                : new JsonWriter()
+                    .bool("run", code.wasRun())
+                    .number("passed", code.passed())
+                    .number("of", Stage.values().length)
                     .end())
         .text("reason", result.fault())
         .array("notes", quoted(result.notes()))

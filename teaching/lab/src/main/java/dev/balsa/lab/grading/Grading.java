@@ -1,6 +1,7 @@
 package dev.balsa.lab.grading;
 
 import dev.balsa.faults.FileTrees;
+import dev.balsa.lab.code.Checker;
 import dev.balsa.lab.submission.ArchiveFiles;
 import dev.balsa.lab.submission.ChallengeReplay;
 import dev.balsa.lab.submission.Course;
@@ -20,14 +21,21 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Grades a class. No upload can keep another one from being graded. Thread-safe.
  *
  * @param needsQuiz whether a submission without a valid quiz fails
- * @param timeout how long one upload may take
+ * @param checker runs the submitted code; null if it must not be run
+ * @param timeout how long one upload may take, in addition to the limits of the checker
  */
-public record Grading(Course course, boolean needsQuiz, ChallengeReplay replay, Duration timeout) {
+public record Grading(
+    Course course,
+    boolean needsQuiz,
+    ChallengeReplay replay,
+    @Nullable Checker checker,
+    Duration timeout) {
   /** The default time limit for one upload. */
   public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
@@ -46,7 +54,7 @@ public record Grading(Course course, boolean needsQuiz, ChallengeReplay replay, 
     List<Upload> uploads = Download.uploads(download);
     Path scratch = Files.createTempDirectory("balsa-grade");
     try {
-      UploadCheck check = new UploadCheck(course, replay, scratch);
+      UploadCheck check = new UploadCheck(course, replay, checker, scratch);
       return rows(Roster.newest(gradeAll(uploads, check, progress), course), reports);
     } finally {
       FileTrees.delete(scratch);
@@ -60,7 +68,7 @@ public record Grading(Course course, boolean needsQuiz, ChallengeReplay replay, 
         Files.isDirectory(real) ? new Upload.Directory(real) : new Upload.Archive(real);
     Path scratch = Files.createTempDirectory("balsa-check");
     try {
-      UploadCheck check = new UploadCheck(course, replay, scratch);
+      UploadCheck check = new UploadCheck(course, replay, checker, scratch);
       return isolated(new Upload(real.toString(), 0, source), check).result();
     } finally {
       FileTrees.delete(scratch);
@@ -109,11 +117,12 @@ public record Grading(Course course, boolean needsQuiz, ChallengeReplay replay, 
   private Graded isolated(Upload upload, UploadCheck check) throws InterruptedException {
     FutureTask<Graded> task = new FutureTask<>(() -> check.grade(upload));
     Thread.ofPlatform().daemon().name("upload check").start(task);
+    Duration limit = checker == null ? timeout : timeout.plus(Checker.ELAPSED_TIME_MAX);
     try {
-      return task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      return task.get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException slow) {
       return Graded.failed(
-          upload, "checking this upload took more than " + timeout.toSeconds() + " s");
+          upload, "checking this upload took more than " + limit.toSeconds() + " s");
     } catch (ExecutionException failed) {
       return failure(upload, failed);
     } finally {

@@ -1,5 +1,6 @@
 package dev.balsa.lab.grading;
 
+import dev.balsa.lab.code.StageResult;
 import dev.balsa.lab.submission.ChallengeReplay;
 import dev.balsa.lab.submission.Challenges;
 import dev.balsa.lab.submission.Inspection;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param fault why the submission fails, or "" if it passes
  * @param quiz null if there is no valid quiz
  * @param challenges null if no solutions were submitted
+ * @param code null if no code was submitted
  */
 public record Result(
     Student student,
@@ -27,6 +29,7 @@ public record Result(
     String fault,
     @Nullable Quiz quiz,
     @Nullable Challenges challenges,
+    @Nullable CodeResult code,
     List<String> notes) {
   /** The maximum length of a fault, note or path, in characters. */
   static final int TEXT_LENGTH_MAX = 500;
@@ -45,17 +48,19 @@ public record Result(
     if (challenges != null) {
       notes.addAll(challenges.notes());
     }
+    CodeResult code = inspection.code() == null ? null : new CodeResult(false, 0);
     return new Result(
         inspection.student(),
         inspection.steps(),
         inspection.fault(),
         inspection.quiz(),
         challenges,
+        code,
         notes);
   }
 
   static Result failed(String fault) {
-    return new Result(Student.NONE, List.of(), fault, null, null, List.of());
+    return new Result(Student.NONE, List.of(), fault, null, null, null, List.of());
   }
 
   /** Returns whether the submission passes. */
@@ -65,15 +70,26 @@ public record Result(
 
   Result withFault(String reason) {
     String both = passed() ? reason : reason + "; " + fault;
-    return new Result(student, steps, both, quiz, challenges, notes);
+    return new Result(student, steps, both, quiz, challenges, code, notes);
   }
 
   Result withNote(String note) {
     List<String> all = Stream.concat(notes.stream(), Stream.of(note)).toList();
-    return new Result(student, steps, fault, quiz, challenges, all);
+    return new Result(student, steps, fault, quiz, challenges, code, all);
+  }
+
+  /** Adds the results of the stages that were checked; the last one may have failed. */
+  Result withStages(List<StageResult> stages) {
+    StageResult last = stages.getLast();
+    CodeResult run = new CodeResult(true, stages.size() - (last.passed() ? 0 : 1));
+    Result result = new Result(student, steps, fault, quiz, challenges, run, notes);
+    return last.passed()
+        ? result
+        : result.withNote(
+            last.stage().title() + ". " + last.title() + ": " + last.detail().replace('\n', ' '));
   }
 
   Result withStudent(Student known) {
-    return new Result(known, steps, fault, quiz, challenges, notes);
+    return new Result(known, steps, fault, quiz, challenges, code, notes);
   }
 }

@@ -1,5 +1,7 @@
 package dev.balsa.lab.grading;
 
+import dev.balsa.lab.code.Checker;
+import dev.balsa.lab.code.Stage;
 import dev.balsa.lab.evidence.EvidencePage;
 import dev.balsa.lab.submission.ArchiveFiles;
 import dev.balsa.lab.submission.ChallengeReplay;
@@ -17,13 +19,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Grades one untrusted upload. Thread-safe.
  *
+ * @param checker runs the submitted code; null if it must not be run
  * @param scratch a directory for temporary files
  */
-record UploadCheck(Course course, ChallengeReplay replay, Path scratch) {
+record UploadCheck(Course course, ChallengeReplay replay, @Nullable Checker checker, Path scratch) {
   /** The maximum nesting depth of archives inside an upload. */
   static final int NESTING_MAX = 2;
 
@@ -146,7 +150,7 @@ record UploadCheck(Course course, ChallengeReplay replay, Path scratch) {
 
   private Graded graded(Upload upload, Inspection inspection, long packedMillis)
       throws IOException {
-    Result result = Result.of(inspection, replay);
+    Result result = withCode(Result.of(inspection, replay), inspection.code());
     if (!(inspection.run() instanceof Inspection.Run.Accepted run)) {
       return new Graded(upload, result, List.of(), packedMillis, null);
     }
@@ -159,5 +163,17 @@ record UploadCheck(Course course, ChallengeReplay replay, Path scratch) {
       Files.writeString(report, EvidencePage.html(inspection, title, run.layout(), machine));
     }
     return new Graded(upload, result, run.startIds(), packedMillis, report);
+  }
+
+  private Result withCode(Result result, @Nullable String code) throws IOException {
+    if (checker == null || code == null) {
+      return result;
+    }
+    try {
+      return result.withStages(checker.check(code, Stage.HARD_CASES, stage -> {}));
+    } catch (InterruptedException timeout) {
+      Thread.currentThread().interrupt();
+      return result;
+    }
   }
 }

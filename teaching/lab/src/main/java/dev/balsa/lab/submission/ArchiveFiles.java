@@ -23,9 +23,10 @@ public final class ArchiveFiles {
   public static final int FILES_MAX = 2_000;
 
   /**
-   * The maximum size of the student file, quiz, challenge list and machine description, in bytes.
+   * The maximum size of the student file, quiz, challenge list, code and machine description, in
+   * bytes.
    */
-  static final int SMALL_FILE_BYTES_MAX = 1 << 20;
+  public static final int SMALL_FILE_BYTES_MAX = 1 << 20;
 
   /** A file that every run has. */
   public static final String FIRST_TRANSCRIPT = "node1_TRANSCRIPT.ndjson";
@@ -39,6 +40,9 @@ public final class ArchiveFiles {
   /** The links to the challenge solutions, one per line. */
   static final String CHALLENGES = "challenges.txt";
 
+  /** The student's implementation of Raft. */
+  public static final String CODE = "MyRaft.java";
+
   /** The recording for the page. */
   static final String RECORDING = "run.ndjson";
 
@@ -46,7 +50,7 @@ public final class ArchiveFiles {
       Pattern.compile(
           "127\\.0\\.0\\.1_\\d{4,5}\\.(?:log|storage|state_machine)"
               + "|node[1-9]_(?:CUSTOMLOG\\.log|TRANSCRIPT\\.ndjson)"
-              + "|student\\.json|quiz\\.json|(?:transcript|challenges|machine)\\.txt"
+              + "|MyRaft\\.java|student\\.json|quiz\\.json|(?:transcript|challenges|machine)\\.txt"
               + "|run\\.ndjson(?:\\.gz)?|report\\.(?:html|pdf)");
 
   private ArchiveFiles() {}

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param run the result of reading the nodes' transcripts
  * @param quiz null if there is no valid {@code quiz.json}
  * @param links the content of {@code challenges.txt}, or null if there is none
+ * @param code the content of {@code MyRaft.java}, or null if there is none
  * @param machine the student's own description of the machine; not verified
  * @param notes remarks that do not fail the run
  */
@@ -29,6 +30,7 @@ public record Inspection(
     Run run,
     @Nullable Quiz quiz,
     @Nullable String links,
+    @Nullable String code,
     List<String> machine,
     List<String> notes) {
   /** The steps of the exercise. */
@@ -55,7 +57,7 @@ public record Inspection(
   /** Checks the nodes of a working directory against the given values, without a student. */
   public static Inspection ofNodes(Path directory, Assignment assignment) throws IOException {
     Run run = run(new DirectorySubmissionFiles(directory), assignment);
-    return new Inspection(Student.NONE, run, null, null, List.of(), List.of());
+    return new Inspection(Student.NONE, run, null, null, null, List.of(), List.of());
   }
 
   /** Checks a working directory against its own course profile. */
@@ -83,7 +85,8 @@ public record Inspection(
 
   /** Returns the result for an unreadable submission. */
   public static Inspection rejected(InconsistencyException reason) {
-    return new Inspection(Student.NONE, new Run.Rejected(reason), null, null, List.of(), List.of());
+    return new Inspection(
+        Student.NONE, new Run.Rejected(reason), null, null, null, List.of(), List.of());
   }
 
   static Inspection of(SubmissionFiles material, Course course) {
@@ -96,10 +99,17 @@ public record Inspection(
     List<String> notes = new ArrayList<>();
     Quiz quiz = quiz(material, notes);
     String links = optional(material, ArchiveFiles.CHALLENGES, notes);
+    String code = optional(material, ArchiveFiles.CODE, notes);
     String machine = optional(material, ArchiveFiles.MACHINE, notes);
     Run run = run(material, course.assignment(student));
     return new Inspection(
-        student, run, quiz, links, machine == null ? List.of() : machine.lines().toList(), notes);
+        student,
+        run,
+        quiz,
+        links,
+        code,
+        machine == null ? List.of() : machine.lines().toList(),
+        notes);
   }
 
   private static Student student(SubmissionFiles material) throws InconsistencyException {

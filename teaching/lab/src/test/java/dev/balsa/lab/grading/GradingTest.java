@@ -55,7 +55,7 @@ class GradingTest {
   }
 
   private List<Row> grade(Path root) throws Exception {
-    return new Grading(Course.DEFAULT, needsQuiz, replay, timeout)
+    return new Grading(Course.DEFAULT, needsQuiz, replay, null, timeout)
         .grade(
             root, directory.resolve("reports"), new ProgressBar(new PrintWriter(progress), true));
   }

@@ -5,8 +5,8 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.MemberState;
 import dev.balsa.core.RoleName;
+import dev.balsa.core.safety.Violation;
 import dev.balsa.playground.Lockstep;
-import dev.balsa.playground.Violation;
 import dev.balsa.playground.World;
 import java.util.List;
 

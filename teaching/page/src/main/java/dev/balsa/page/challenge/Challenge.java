@@ -1,6 +1,6 @@
 package dev.balsa.page.challenge;
 
-import dev.balsa.playground.Violation.Property;
+import dev.balsa.core.safety.Violation.Property;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -5,13 +5,13 @@
  * <table>
  * <caption>Properties</caption>
  * <tr><th>property</th><th>source</th><th>file</th></tr>
- * <tr><td>Election Safety</td><td>§5.2</td><td>ElectionSafety</td></tr>
- * <tr><td>Leader Append-Only</td><td>§5.3</td><td>LeaderAppendOnly</td></tr>
- * <tr><td>Log Matching</td><td>§5.3</td><td>LogMatching</td></tr>
- * <tr><td>Leader Completeness</td><td>§5.4</td><td>LeaderCompleteness</td></tr>
- * <tr><td>State Machine Safety</td><td>§5.4.3</td><td>StateMachineSafety</td></tr>
+ * <tr><td>Election Safety</td><td>§5.2</td><td>Figure3</td></tr>
+ * <tr><td>Leader Append-Only</td><td>§5.3</td><td>Figure3</td></tr>
+ * <tr><td>Log Matching</td><td>§5.3</td><td>Figure3</td></tr>
+ * <tr><td>Leader Completeness</td><td>§5.4</td><td>Figure3</td></tr>
+ * <tr><td>State Machine Safety</td><td>§5.4.3</td><td>Figure3</td></tr>
  * <tr><td>term, vote and commit index are monotonic</td><td>Figure 2</td><td>MonotonicState</td></tr>
- * <tr><td>one vote per term, across restarts</td><td>§5.2</td><td>OneVote</td></tr>
+ * <tr><td>one vote per term, across restarts</td><td>§5.2</td><td>Figure3, VoteIsDurable</td></tr>
  * <tr><td>synced data survives a restart</td><td>Figure 2, persistent
  * state</td><td>SyncedDataSurvives</td></tr>
  * <tr><td>an acknowledgment covers only durable entries</td><td>Figure 2, "updated on stable

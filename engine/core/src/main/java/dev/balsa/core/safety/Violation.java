@@ -1,4 +1,4 @@
-package dev.balsa.playground;
+package dev.balsa.core.safety;
 
 /**
  * A violation of a safety property.
@@ -35,7 +35,7 @@ public record Violation(Property property, long index, String detail) {
   }
 
   /** Throws an {@link IllegalStateException} that describes this violation. */
-  void fail() {
+  public void fail() {
     throw new IllegalStateException("violated: " + property.title() + ": " + detail);
   }
 }

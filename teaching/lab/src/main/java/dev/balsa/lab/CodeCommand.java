@@ -1,0 +1,177 @@
+package dev.balsa.lab;
+
+import dev.balsa.core.json.JsonWriter;
+import dev.balsa.lab.SubmissionCommands.ExitException;
+import dev.balsa.lab.code.Checker;
+import dev.balsa.lab.code.Project;
+import dev.balsa.lab.code.Stage;
+import dev.balsa.lab.code.StageResult;
+import dev.balsa.lab.page.BuiltPage;
+import dev.balsa.lab.submission.ArchiveFiles;
+import dev.balsa.server.process.ExitCode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The {@code lab code} command: creates the programming exercise, and then checks it. */
+@Command(
+    name = "code",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Lets you write Raft yourself, and shows each bug as a short replay.",
+      "The first run creates MyRaft.java and a handout. Each later run compiles that file, checks its four stages in order, and writes replay.html.",
+      "Exit codes: 0 the files were created or the stages passed, 1 a stage failed, 2 invalid usage or no JDK."
+    })
+final class CodeCommand extends SubmissionCommands.SubmissionCommand {
+  private static final String REPLAY = "replay.html";
+  private static final String REPLAY_ELEMENT =
+      "<script type=\"application/x-ndjson\" id=\"replay\">";
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description =
+          "The directory of the exercise (default: the current directory if it is empty or has MyRaft.java, otherwise the same as for 'lab submit').")
+  private @Nullable Path named;
+
+  @Option(
+      names = "--stage",
+      paramLabel = "N",
+      description = "Stop after stage N, from 1 to 4, and replay that stage.")
+  private int lastStage = Stage.values().length;
+
+  @Option(names = "--json", description = "Print the result as one JSON object.")
+  private boolean json;
+
+  @Override
+  ExitCode run() throws ExitException, IOException, InterruptedException {
+    if (lastStage < 1 || lastStage > Stage.values().length) {
+      throw new ExitException(
+          ExitCode.USAGE, "--stage must be from 1 to 4, but is " + lastStage + ".");
+    }
+    Path directory = directory().toAbsolutePath().normalize();
+    Path source = directory.resolve(Checker.SOURCE);
+    boolean isNew = !Files.exists(source);
+    Project.create(directory);
+    if (isNew) {
+      out()
+          .println(
+              json
+                  ? new JsonWriter().text("created", source.toString()).end()
+                  : "Created "
+                      + source
+                      + ".\nRead "
+                      + Project.HANDOUT
+                      + " in the same directory, write stage 1, and run this command again.");
+      return ExitCode.DONE;
+    }
+    if (Files.size(source) > ArchiveFiles.SMALL_FILE_BYTES_MAX) {
+      throw new ExitException(ExitCode.USAGE, source + " is larger than 1 MiB.");
+    }
+    Files.deleteIfExists(directory.resolve(REPLAY));
+    Checker checker = SubmissionCommands.checker();
+    err().println("Checking " + source);
+    List<StageResult> results =
+        checker.check(
+            new String(Files.readAllBytes(source), StandardCharsets.UTF_8),
+            Stage.values()[lastStage - 1],
+            this::print);
+    StageResult last = results.getLast();
+    String replay =
+        last.replay().isEmpty() ? "" : writeReplay(directory.resolve(REPLAY), last.replay());
+    if (json) {
+      out()
+          .println(
+              new JsonWriter()
+                  .bool("ok", last.passed())
+                  .array("stages", results.stream().map(CodeCommand::json).toList())
+                  .text("replay", replay)
+                  .end());
+    } else if (!replay.isEmpty()) {
+      out()
+          .println(
+              "\nWatch "
+                  + (last.passed() ? "a healthy run: " : "these moves: ")
+                  + Path.of(replay).toUri());
+    }
+    return last.passed() ? ExitCode.DONE : ExitCode.FAILED;
+  }
+
+  private Path directory() throws IOException {
+    Path current = Path.of("");
+    try (Stream<Path> files = Files.list(current)) {
+      boolean isOwn =
+          Files.exists(Path.of(Project.HANDOUT))
+              || Files.exists(Path.of(Checker.SOURCE))
+              || files.allMatch(file -> file.toString().startsWith("."));
+      return named == null && isOwn ? current : LabNodeArguments.chosenDirectory(named);
+    }
+  }
+
+  private void print(StageResult result) {
+    if (json) {
+      return;
+    }
+    Stage stage = result.stage();
+    if (result.passed()) {
+      out().printf(Locale.ROOT, "ok    %s (%,d runs)%n", stage.title(), stage.runs());
+      return;
+    }
+    out()
+        .println(
+            "FAIL  "
+                + (result.moves().isEmpty() && stage == Stage.ELECTION
+                    ? Checker.SOURCE
+                    : stage.title()));
+    out().println("\n" + result.title() + "\n" + result.detail());
+    if (!result.moves().isEmpty()) {
+      out().println("\nThe shortest run that was found:");
+    }
+    for (int i = 0; i < result.moves().size(); i++) {
+      out().printf(Locale.ROOT, "%4d. %s%n", i + 1, result.moves().get(i));
+    }
+    if (!result.cause().isEmpty()) {
+      out()
+          .println(
+              "\nThe code first departs from the paper in move "
+                  + result.causeMove()
+                  + ".\n"
+                  + result.cause());
+    }
+  }
+
+  /** Returns the path of the file, or "" if the page is unavailable, which fails no stage. */
+  private String writeReplay(Path file, String replay) throws InterruptedException {
+    try {
+      String page =
+          new String(BuiltPage.read(ProcessBuilder.Redirect.INHERIT), StandardCharsets.UTF_8);
+      Files.writeString(
+          file,
+          page.replace(
+              REPLAY_ELEMENT + "</script>",
+              REPLAY_ELEMENT + replay.replace("<", "\\u003c") + "</script>"));
+      return file.toString();
+    } catch (IOException failed) {
+      err().println("No replay was written. " + failed.getMessage());
+      return "";
+    }
+  }
+
+  private static String json(StageResult result) {
+    return new JsonWriter()
+        .number("stage", result.stage().number())
+        .bool("ok", result.passed())
+        .text("title", result.title())
+        .text("detail", result.detail())
+        .text("cause", result.cause())
+        .array("moves", result.moves().stream().map(JsonWriter::quoted).toList())
+        .end();
+  }
+}

@@ -1,0 +1,305 @@
+package dev.balsa.lab.code;
+
+import dev.balsa.core.safety.SafetyProperties;
+import dev.balsa.core.safety.Violation;
+import dev.balsa.lab.raft.RequestVote;
+import dev.balsa.lab.raft.RequestVoteResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A simulated cluster of a student's servers, which advances only through moves.
+ *
+ * <p>A run has two kinds of findings. A <em>departure</em> from a rule of Figure 2 is recorded, and
+ * the run continues, so that the student can see the harm that it does. A <em>failure</em> is such
+ * harm: a violated safety property, a lack of progress, or an exception. It ends the run.
+ */
+final class Cluster {
+  static final String FLOOD = "Too many messages";
+
+  private static final int IN_FLIGHT_MAX = 2_000;
+  private static final int STEPS_MAX = 200;
+  private static final List<String> LUNCHES =
+      List.of("pizza", "ramen", "tacos", "curry", "salad", "sushi", "pasta", "dosa");
+
+  private final Stage stage;
+  private final List<Node> nodes = new ArrayList<>();
+  private final Figure2 rules;
+  private final SafetyProperties safety = new SafetyProperties(this::violated);
+  private final Observer observer;
+  private final List<Move> moves = new ArrayList<>();
+  private final List<Envelope> delayed = new ArrayList<>();
+  private List<Envelope> inFlight = new ArrayList<>();
+  private List<Integer> cutOff = List.of();
+  private int commands;
+  private @Nullable Finding departure;
+  private int departureMove;
+  private @Nullable Finding failure;
+
+  /** Whether the run has reached the mistake of Figure 8 before the stage that is about it. */
+  private boolean isLeftToLastStage;
+
+  /** Hears what happens in a run. The default methods do nothing. */
+  interface Observer {
+    default void moving(Move move) {}
+
+    default void delivering() {}
+
+    default void running(Node node, Move.Kind cause, @Nullable Envelope received) {}
+
+    default void turned(Node node, Turn turn) {}
+
+    default void sent(Envelope envelope) {}
+
+    /** Called for a message that cannot be sent, or that is taken out of the network. */
+    default void lost(Envelope envelope, boolean isDelayed) {}
+
+    default void partitioned(List<Integer> cutOff) {}
+  }
+
+  /** Starts the nodes. The run has already failed if a constructor throws. */
+  Cluster(Solution solution, Stage stage, int size, Observer observer) {
+    this.stage = stage;
+    this.observer = observer;
+    this.rules = new Figure2(stage, size, this::departed);
+    for (int id = 1; id <= size; id++) {
+      nodes.add(new Node(id, size, solution));
+    }
+    try {
+      nodes.forEach(node -> turn(node, Move.Kind.RESTART, null, node::start));
+    } catch (Finding.Failure thrown) {
+      failure = thrown.finding();
+    }
+  }
+
+  List<Node> nodes() {
+    return nodes;
+  }
+
+  List<Envelope> inFlight() {
+    return inFlight;
+  }
+
+  List<Envelope> delayed() {
+    return delayed;
+  }
+
+  /** Returns the nodes that form a majority and can reach each other; empty if there are none. */
+  List<Node> majority() {
+    List<Node> connected = nodes.stream().filter(node -> !cutOff.contains(node.id())).toList();
+    return 2 * connected.size() > nodes.size() ? connected : List.of();
+  }
+
+  /** Returns the moves that were possible, in order. */
+  List<Move> moves() {
+    return moves;
+  }
+
+  @Nullable Finding failure() {
+    return isLeftToLastStage ? null : failure;
+  }
+
+  /** Returns the first departure from Figure 2. */
+  @Nullable Finding departure() {
+    return isLeftToLastStage ? null : departure;
+  }
+
+  /** Returns the number of the move in which the departure occurred, from 1. */
+  int departureMove() {
+    return departureMove;
+  }
+
+  /** Plays a move, unless the run has failed or the move is not possible in the current state. */
+  void play(Move move) {
+    if (failure != null || !isPossible(move)) {
+      return;
+    }
+    moves.add(move);
+    observer.moving(move);
+    try {
+      apply(move);
+    } catch (Finding.Failure thrown) {
+      failure = thrown.finding();
+    }
+  }
+
+  private boolean isPossible(Move move) {
+    return switch (move.kind()) {
+      case STEP, RUN -> !inFlight.isEmpty();
+      case TIMEOUT -> !node(move).state().isLeader();
+      case HEARTBEAT, WRITE -> node(move).state().isLeader();
+      case RESTART, ISOLATE, PARTITION -> true;
+      case HEAL -> !cutOff.isEmpty();
+      case DROP, DELAY, DUPLICATE -> inFlight.stream().anyMatch(onLink(move));
+      case RELEASE -> delayed.stream().anyMatch(onLink(move));
+      case WAIT -> !majority().isEmpty();
+    };
+  }
+
+  private void apply(Move move) {
+    switch (move.kind()) {
+      case STEP -> deliver();
+      case RUN -> deliverAll();
+      case TIMEOUT, HEARTBEAT -> expireTimer(node(move));
+      case WRITE -> write(node(move));
+      case RESTART -> turn(node(move), move.kind(), null, node(move)::start);
+      case ISOLATE -> partition(List.of(move.node()));
+      case PARTITION -> partition(List.of(move.node(), move.other()));
+      case HEAL -> partition(List.of());
+      case DROP -> take(inFlight, onLink(move)).forEach(each -> observer.lost(each, false));
+      case DELAY -> {
+        List<Envelope> taken = take(inFlight, onLink(move));
+        taken.forEach(each -> observer.lost(each, true));
+        delayed.addAll(taken);
+      }
+      case DUPLICATE -> inFlight.stream().filter(onLink(move)).forEach(delayed::add);
+      case RELEASE -> take(delayed, onLink(move)).forEach(this::send);
+      case WAIT -> new Progress(this, stage).check();
+    }
+  }
+
+  private Node node(Move move) {
+    return nodes.get(move.node() - 1);
+  }
+
+  private static Predicate<Envelope> onLink(Move move) {
+    return envelope -> envelope.from() == move.node() && envelope.to() == move.other();
+  }
+
+  private static List<Envelope> take(List<Envelope> envelopes, Predicate<Envelope> which) {
+    List<Envelope> taken = envelopes.stream().filter(which).toList();
+    envelopes.removeIf(which);
+    return taken;
+  }
+
+  private void partition(List<Integer> minority) {
+    cutOff = minority;
+    observer.partitioned(minority);
+    take(inFlight, this::isCut).forEach(each -> observer.lost(each, false));
+  }
+
+  private boolean isCut(Envelope envelope) {
+    return cutOff.contains(envelope.from()) != cutOff.contains(envelope.to());
+  }
+
+  /** Expires a leader's heartbeat timer, or another node's election timer. */
+  void expireTimer(Node node) {
+    if (node.state().isLeader()) {
+      turn(node, Move.Kind.HEARTBEAT, null, node.server()::onHeartbeatTimeout);
+    } else {
+      turn(node, Move.Kind.TIMEOUT, null, node.server()::onElectionTimeout);
+    }
+  }
+
+  /** Sends a leader a command that differs from all earlier ones, and returns the command. */
+  String write(Node leader) {
+    int round = commands / LUNCHES.size();
+    String command = LUNCHES.get(commands++ % LUNCHES.size()) + (round == 0 ? "" : round + 1);
+    turn(leader, Move.Kind.WRITE, null, () -> leader.server().onClientCommand(command));
+    return command;
+  }
+
+  /** Delivers messages until none is in flight. */
+  void deliverAll() {
+    for (int step = 0; !inFlight.isEmpty(); step++) {
+      if (step == STEPS_MAX) {
+        throw new Finding.Failure(
+            Finding.of(
+                FLOOD,
+                "the nodes were still sending after %d deliveries, although no timer expired. Send a request in reply to a response only if the follower lacks entries",
+                STEPS_MAX));
+      }
+      deliver();
+    }
+  }
+
+  private void deliver() {
+    List<Envelope> arriving = inFlight;
+    inFlight = new ArrayList<>();
+    observer.delivering();
+    for (Envelope envelope : arriving) {
+      Node node = nodes.get(envelope.to() - 1);
+      turn(
+          node,
+          Move.Kind.STEP,
+          envelope,
+          () -> node.server().onMessage(envelope.from(), envelope.message()));
+    }
+  }
+
+  private void send(Envelope envelope) {
+    if (isCut(envelope)) {
+      observer.lost(envelope, false);
+      return;
+    }
+    if (inFlight.size() == IN_FLIGHT_MAX) {
+      throw new Finding.Failure(
+          Finding.of(
+              FLOOD,
+              "more than %,d messages are in flight. Does each message cause several new ones? The last one came from node %d",
+              IN_FLIGHT_MAX,
+              envelope.from()));
+    }
+    inFlight.add(envelope);
+    observer.sent(envelope);
+  }
+
+  private void turn(Node node, Move.Kind cause, @Nullable Envelope received, Runnable handler) {
+    observer.running(node, cause, received);
+    Turn turn = node.run(cause, received, handler);
+    observer.turned(node, turn);
+    if (departure == null) {
+      rules.check(turn, node.server().matchIndex);
+    }
+    checkSafety(turn);
+    turn.sent().forEach(this::send);
+  }
+
+  private void checkSafety(Turn turn) {
+    NodeState before = turn.before();
+    NodeState after = turn.after();
+    for (Envelope envelope : turn.sent()) {
+      if (envelope.message() instanceof RequestVoteResponse response && response.voteGranted()) {
+        safety.voted(turn.node(), response.term(), envelope.to());
+      } else if (envelope.message() instanceof RequestVote request) {
+        safety.voted(turn.node(), request.term(), turn.node());
+      }
+    }
+    if (turn.isElection()) {
+      safety.elected(
+          turn.node(), after.term(), entry -> after.termAt((int) entry.index()) == entry.term());
+    }
+    if (!stage.includes(Stage.REPLICATION)) {
+      return;
+    }
+    int kept = turn.keptEntries();
+    if (before.isLeader() && after.leads(before.term())) {
+      safety.leaderWrote(turn.node(), kept + 1L, before.lastIndex());
+    }
+    for (int index = kept + 1; index <= after.lastIndex(); index++) {
+      safety.stored(after.entry(index), after.termAt(index - 1));
+    }
+    int last = Math.min(after.commitIndex(), after.lastIndex());
+    for (int index = Math.clamp(before.commitIndex(), 0, kept) + 1; index <= last; index++) {
+      safety.committed(turn.node(), after.term(), after.entry(index));
+    }
+  }
+
+  private void violated(Violation violation) {
+    if (violation.property() == Violation.Property.ONE_VOTE_PER_TERM) {
+      departed(Finding.of("One vote per term (§5.2)", "%s", violation.detail()));
+    } else {
+      throw new Finding.Failure(Finding.of(violation.property().title(), "%s", violation.detail()));
+    }
+  }
+
+  private void departed(Finding finding) {
+    if (departure == null) {
+      departure = finding;
+      departureMove = moves.size();
+      isLeftToLastStage = finding.title().equals(Figure2.FIGURE_8) && stage != Stage.HARD_CASES;
+    }
+  }
+}

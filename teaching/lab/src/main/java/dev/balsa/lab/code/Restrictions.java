@@ -1,0 +1,151 @@
+package dev.balsa.lab.code;
+
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeModel;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.LineNumber;
+import java.lang.constant.ConstantDesc;
+import java.lang.constant.DirectMethodHandleDesc;
+import java.lang.reflect.AccessFlag;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Rejects compiled code that could not be replayed: code that reads a clock, shares state between
+ * nodes, or leaves the simulation. This catches mistakes, and is not a security boundary.
+ */
+final class Restrictions {
+  /** Members are written as {@code java/lang/System.exit}. */
+  private record Rule(Pattern members, String title, String advice) {
+    Rule(String members, String title, String advice) {
+      this(Pattern.compile(members), title, advice);
+    }
+  }
+
+  private static final List<Rule> RULES =
+      List.of(
+          new Rule(
+              "java/lang/(System.exit|Runtime.*)",
+              "The code ends the process",
+              "All nodes run in one process. To stop at a state that should not occur, throw an exception."),
+          new Rule(
+              "java/lang/System.(nanoTime|currentTimeMillis)|java/time/.*|java/util/(Date|.*Calendar|Timer.*)\\..*",
+              "The code depends on the clock",
+              "Time is simulated. Call resetElectionTimer(), and the checker calls your handler when a timer expires."),
+          new Rule(
+              ".*(Random\\w*\\..*|Math.random|UUID.*|Collections.shuffle|identityHashCode)",
+              "The code depends on randomness",
+              "A run could not be replayed. The checker chooses the random election timeouts for you."),
+          new Rule(
+              "java/lang/Thread\\w*\\..*|.*\\.(wait|parallel|parallelStream)|java/util/concurrent/(?!atomic/|Concurrent|CopyOnWrite).*",
+              "The code uses threads or waits",
+              "Handlers run one at a time, and must return without waiting."));
+
+  private static final Pattern ALLOWED =
+      Pattern.compile(
+          "dev/balsa/lab/raft/.*|\\[.*|java/io/PrintStream\\.(print|format|flush).*"
+              + "|java/lang/(System\\.(out|err|arraycopy|lineSeparator)|IO\\.print.*)"
+              + "|java/lang/Class\\.(getName|getSimpleName|desiredAssertionStatus|isInstance|cast)"
+              + "|java/lang/(?!System|Class|Process|Module|StackWalker|IO\\.)[\\w$]+\\..*"
+              + "|java/util/(?!ServiceLoader|Formatter|\\w*ResourceBundle)((function|stream|concurrent(/atomic)?)/)?[\\w$]+\\..*");
+
+  private static final Pattern IMMUTABLE_TYPE =
+      Pattern.compile(
+          "[A-Z]|Ljava/(lang/(String|Integer|Long|Boolean)|util/(Comparator|function/\\w+));|Ldev/balsa/lab/raft/(LogEntry|Role);");
+  private static final Pattern IMMUTABLE_FACTORY =
+      Pattern.compile("java/util/(List|Set|Map)\\.(of|copyOf)");
+
+  private Restrictions() {}
+
+  /**
+   * Checks the methods of a class.
+   *
+   * @param ownClasses the internal names of all classes in the student's file
+   * @throws Finding.Failure at the first instruction that is not allowed
+   */
+  static void check(ClassModel type, Set<String> ownClasses) {
+    for (MethodModel method : type.methods()) {
+      int line = 0;
+      String previousMember = "";
+      for (CodeElement element : method.code().map(CodeModel::elementList).orElse(List.of())) {
+        if (element instanceof LineNumber number) {
+          line = number.line();
+        }
+        if (element instanceof FieldInstruction field
+            && field.opcode() == Opcode.PUTSTATIC
+            && isShared(type, method, field, previousMember)) {
+          throw failure(
+              "The nodes share a static field",
+              line,
+              "assigns the static field " + field.name(),
+              "All nodes run in one process, so they would share it, and it would survive a crash. Remove the word static.");
+        }
+        for (String member : members(element)) {
+          if (!ownClasses.contains(member.substring(0, member.indexOf('.')))) {
+            checkMember(member, line);
+          }
+          previousMember = member;
+        }
+      }
+    }
+  }
+
+  private static boolean isShared(
+      ClassModel type, MethodModel method, FieldInstruction field, String previousMember) {
+    // The compiler generates static fields for enums, switches and assertions.
+    boolean isConstant =
+        field.name().stringValue().startsWith("$")
+            || (type.flags().has(AccessFlag.ENUM)
+                && field.typeSymbol().equals(type.thisClass().asSymbol()))
+            || IMMUTABLE_TYPE.matcher(field.type().stringValue()).matches()
+            || IMMUTABLE_FACTORY.matcher(previousMember).matches();
+    return !isConstant || !method.methodName().equalsString("<clinit>");
+  }
+
+  private static List<String> members(CodeElement element) {
+    return switch (element) {
+      case FieldInstruction field -> List.of(field.owner().asInternalName() + "." + field.name());
+      case InvokeInstruction call -> List.of(call.owner().asInternalName() + "." + call.name());
+      case InvokeDynamicInstruction lambda ->
+          lambda.bootstrapArgs().stream().flatMap(Restrictions::referencedMethod).toList();
+      default -> List.of();
+    };
+  }
+
+  private static Stream<String> referencedMethod(ConstantDesc argument) {
+    return argument instanceof DirectMethodHandleDesc handle
+        ? Stream.of(
+            handle.owner().descriptorString().replaceFirst("^L(.*);$", "$1")
+                + "."
+                + handle.methodName())
+        : Stream.empty();
+  }
+
+  private static void checkMember(String member, int line) {
+    String use = "uses " + member.substring(member.lastIndexOf('/') + 1).replace(".<init>", "");
+    for (Rule rule : RULES) {
+      if (rule.members().matcher(member).matches()) {
+        throw failure(rule.title(), line, use, rule.advice());
+      }
+    }
+    if (!ALLOWED.matcher(member).matches()) {
+      throw failure(
+          "The code leaves the simulation",
+          line,
+          use,
+          "Use only the exercise's API, the basic classes of java.lang, collections, and System.out for debugging.");
+    }
+  }
+
+  private static Finding.Failure failure(String title, int line, String action, String advice) {
+    return new Finding.Failure(
+        new Finding(title, Checker.SOURCE + ":" + line + " " + action + ". " + advice));
+  }
+}

@@ -1,0 +1,185 @@
+package dev.balsa.lab.code;
+
+import dev.balsa.lab.raft.Environment;
+import dev.balsa.lab.raft.RaftServer;
+import dev.balsa.lab.submission.Printable;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassHierarchyResolver;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeTransform;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.tools.Diagnostic;
+import javax.tools.DiagnosticCollector;
+import javax.tools.JavaCompiler;
+import javax.tools.JavaFileObject;
+import javax.tools.StandardJavaFileManager;
+import javax.tools.ToolProvider;
+
+/** A student's file, compiled and loaded. Not thread-safe. */
+final class Solution {
+  private static final String CLASS = "MyRaft";
+  private static final String NOT_COMPILED = "The code does not compile";
+  private static final int ERRORS_MAX = 5;
+
+  private final Constructor<? extends RaftServer> constructor;
+
+  /** The JVM gives only the first few of these errors a stack trace. */
+  private String outOfMemoryPlace = "";
+
+  private Solution(Constructor<? extends RaftServer> constructor) {
+    this.constructor = constructor;
+  }
+
+  /**
+   * Compiles and loads a source file without running any of it.
+   *
+   * @param scratch an empty directory, which the caller deletes
+   * @throws Finding.Failure if the code does not compile or breaks one of the {@link Restrictions}
+   */
+  static Solution compile(String source, Path scratch) throws IOException {
+    Path file = Files.writeString(scratch.resolve(Checker.SOURCE), source);
+    Path classes = Files.createDirectory(scratch.resolve("classes"));
+    Path api = Project.writeApi(scratch);
+    JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
+    DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
+    List<String> options =
+        List.of("-g", "-proc:none", "-cp", api.toString(), "-d", classes.toString());
+    try (StandardJavaFileManager files =
+        javac.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
+      if (!javac
+          .getTask(null, files, diagnostics, options, null, files.getJavaFileObjects(file))
+          .call()) {
+        throw new Finding.Failure(
+            new Finding(
+                NOT_COMPILED,
+                diagnostics.getDiagnostics().stream()
+                    .filter(diagnostic -> diagnostic.getKind() == Diagnostic.Kind.ERROR)
+                    .limit(ERRORS_MAX)
+                    .map(error -> error.toString().replace(file.toString(), Checker.SOURCE))
+                    .collect(Collectors.joining("\n"))));
+      }
+    }
+    try {
+      Constructor<? extends RaftServer> constructor =
+          load(classes)
+              .loadClass(CLASS)
+              .asSubclass(RaftServer.class)
+              .getDeclaredConstructor(Environment.class);
+      constructor.setAccessible(true);
+      return new Solution(constructor);
+    } catch (ReflectiveOperationException | ClassCastException missing) {
+      throw new Finding.Failure(
+          new Finding(
+              NOT_COMPILED,
+              "The file must have no package, and must declare the class MyRaft, which extends RaftServer and has the constructor MyRaft(Environment)."));
+    }
+  }
+
+  private static ClassLoader load(Path directory) throws IOException {
+    Map<String, byte[]> classes = new TreeMap<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.class")) {
+      for (Path file : files) {
+        classes.put(
+            String.valueOf(file.getFileName()).replaceFirst("\\.class$", ""),
+            Files.readAllBytes(file));
+      }
+    }
+    ClassHierarchyResolver own =
+        ClassHierarchyResolver.ofResourceParsing(type ->
+            Optional.ofNullable(classes.get(type.displayName()))
+                .map(ByteArrayInputStream::new)
+                .orElse(null));
+    ClassFile classFile =
+        ClassFile.of(
+            ClassFile.ClassHierarchyResolverOption.of(
+                own.orElse(
+                    ClassHierarchyResolver.ofClassLoading(RaftServer.class.getClassLoader()))));
+    classes.values().forEach(bytes -> Restrictions.check(classFile.parse(bytes), classes.keySet()));
+    ClassTransform limitLoops =
+        ClassTransform.transformingMethodBodies(
+            CodeTransform.ofStateful(LoopLimit::instrumentation));
+    return new ClassLoader(RaftServer.class.getClassLoader()) {
+      @Override
+      protected Class<?> findClass(String name) throws ClassNotFoundException {
+        byte[] original = classes.get(name);
+        if (original == null) {
+          throw new ClassNotFoundException(name);
+        }
+        byte[] limited = classFile.transformClass(classFile.parse(original), limitLoops);
+        return defineClass(name, limited, 0, limited.length);
+      }
+    };
+  }
+
+  /** Creates a server. Whatever the student's constructor throws is the cause of the exception. */
+  RaftServer create(Environment environment) {
+    try {
+      return constructor.newInstance(environment);
+    } catch (ReflectiveOperationException failed) {
+      throw new UndeclaredThrowableException(failed);
+    }
+  }
+
+  /**
+   * Describes something that a handler threw, with the lines of the student's file.
+   *
+   * @param subject the node that ran the handler, such as "node 2"
+   */
+  Finding explain(String subject, Throwable thrown) {
+    Throwable cause = thrown;
+    while ((cause instanceof UndeclaredThrowableException
+            || cause instanceof InvocationTargetException
+            || cause instanceof LinkageError)
+        && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    // Where the stack or the heap runs out differs between runs, but the set of lines rarely does.
+    Stream<StackTraceElement> frames =
+        Stream.of(cause.getStackTrace())
+            .filter(frame -> Checker.SOURCE.equals(frame.getFileName()));
+    String lines =
+        (cause instanceof StackOverflowError
+                ? frames.skip(2).sorted(Comparator.comparingInt(StackTraceElement::getLineNumber))
+                : frames)
+            .map(frame -> Checker.SOURCE + ":" + frame.getLineNumber())
+            .distinct()
+            .limit(3)
+            .collect(Collectors.joining(", called from "));
+    String place = lines.isEmpty() ? "" : " At " + lines + ".";
+    if (cause instanceof OutOfMemoryError) {
+      outOfMemoryPlace = outOfMemoryPlace.isEmpty() ? place : outOfMemoryPlace;
+      place = outOfMemoryPlace;
+    }
+    Finding finding =
+        switch (cause) {
+          case Finding.Failure failure -> failure.finding();
+          case StackOverflowError _ ->
+              Finding.of("An endless recursion", "%s ran out of stack", subject);
+          case OutOfMemoryError _ -> Finding.of("Too much memory", "%s ran out of memory", subject);
+          default ->
+              Finding.of(
+                  "An exception",
+                  "%s threw %s",
+                  subject,
+                  Printable.of(cause.toString(), 200)
+                      .replace("java.lang.", "")
+                      .replaceAll("^ExceptionInInitializerError: Exception | \\[in thread .*", ""));
+        };
+    return new Finding(finding.title(), finding.detail() + place);
+  }
+}

@@ -1,0 +1,28 @@
+package dev.balsa.lab.code;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of a handler, or a restart, and its effects.
+ *
+ * @param cause {@link Move.Kind#STEP} for a message; otherwise the move that caused the call
+ * @param received the message that the handler received, if any
+ */
+record Turn(
+    int node,
+    Move.Kind cause,
+    @Nullable Envelope received,
+    NodeState before,
+    NodeState after,
+    List<Envelope> sent,
+    boolean hasResetTimer) {
+  boolean isElection() {
+    return after.isLeader() && !before.leads(after.term());
+  }
+
+  /** Returns the number of entries at the start of the log that this turn did not change. */
+  int keptEntries() {
+    return before.commonPrefix(after.log());
+  }
+}
