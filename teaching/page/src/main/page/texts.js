@@ -136,7 +136,7 @@ export const texts = {
     title: 'A shared run',
     same: 'This is *the same run*: the same seed and actions produced exactly the same events here.',
     otherBuild: 'The link was made with a different build of Balsa, and the events differ here. *This is a different run.*',
-    different: 'The events differ from those that the link records. *This is a different run*: the link was modified.',
+    different: 'The events differ from those that the link records. *This is a different run.*',
     text: 'Play it from the beginning, or go to any moment and do something else.',
   },
 };

@@ -193,8 +193,8 @@ export class Challenges {
   #drawLoad() {
     const onchange = async ({ target: { files: [file] } }) => {
       if (!file) return;
-      const count = file.size > SOLUTIONS_FILE_BYTES_MAX ? 0 : this.solutions.load(await file.text());
-      this.notice(count ? '' : challengeTexts.nothingLoaded);
+      if (file.size > SOLUTIONS_FILE_BYTES_MAX) this.notice(challengeTexts.fileTooLarge(SOLUTIONS_FILE_BYTES_MAX));
+      else this.notice(this.solutions.load(await file.text()) ? '' : challengeTexts.nothingLoaded);
       this.#drawText();
     };
     return html('label', { class: 'other' }, challengeTexts.load, html('input', { type: 'file', id: 'load', class: 'unseen', accept: '.txt', onchange }));

@@ -169,7 +169,7 @@ export const liveTexts = {
 
   faster: times => `${times} times faster`,
   toNow: 'Go live',
-  ended: 'The connection to Balsa was lost, so this page no longer updates. Run the command again and open the address that it prints.',
+  ended: 'This page is not receiving events from Balsa, so it does not update. Run the command again and open the address that it prints.',
   behindNow: micros => `live, ${(micros / 1e6).toFixed(1)} s behind`,
   interrupt: id => `Stop node ${id}`,
   pause: id => `Freeze node ${id}`,

@@ -18,15 +18,15 @@ const MESSAGE_TARGET = 17;
 const LOSS_SHOWN_MICROS = 22_000;
 
 /**
- * The geometry for wide and narrow screens. `reachY` is the vertical radius of the ring for up to five, seven and nine nodes, so
+ * The geometry for large and small screens. `reachY` is the vertical radius of the ring for up to five, seven and nine nodes, so
  * that no node covers the text below another. `zoom` enlarges messages where the picture is drawn small.
  */
-const WIDE = { width: 620, top: 66, bottom: 74, reachX: 232, reachY: [146, 146, 208], zoom: 1 };
-const NARROW = { width: 600, top: 63, bottom: 68, reachX: 226, reachY: [114, 132, 232], zoom: 1.4 };
+const LARGE = { width: 620, top: 66, bottom: 74, reachX: 232, reachY: [146, 146, 208], zoom: 1 };
+const SMALL = { width: 600, top: 63, bottom: 68, reachX: 226, reachY: [114, 132, 232], zoom: 1.4 };
 const NODES_PER_SIZE = [5, 7, 9];
 /** The clients are in the upper corners: A on the left, B on the right. */
 const CLIENT = { x: 34, y: 26, width: 60, height: 44 };
-const isNarrow = matchMedia('(max-width: 760px)');
+const isSmall = matchMedia('(max-width: 760px), (max-height: 740px)');
 
 const roles = { ...texts.roles, ...liveTexts.roles };
 
@@ -47,12 +47,12 @@ export class Stage {
 
   /** Lays out the nodes with the given IDs. */
   place(ids) {
-    const placed = `${ids} ${isNarrow.matches}`;
+    const placed = `${ids} ${isSmall.matches}`;
     if (placed === this.placed) return;
     Object.assign(this, { placed, ids });
     this.drawn.forEach(drawn => drawn.remove());
     this.drawn.clear();
-    const { width, top, bottom, reachX, reachY: reaches, zoom } = isNarrow.matches ? NARROW : WIDE;
+    const { width, top, bottom, reachX, reachY: reaches, zoom } = isSmall.matches ? SMALL : LARGE;
     const size = NODES_PER_SIZE.findIndex(count => ids.length <= count);
     const reachY = reaches.at(size);
     Object.assign(this, { zoom, drawnClients: undefined, places: { A: [CLIENT.x, CLIENT.y], B: [width - CLIENT.x, CLIENT.y] } });

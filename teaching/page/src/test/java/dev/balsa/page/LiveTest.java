@@ -245,7 +245,7 @@ final class LiveTest {
   void reportsClosedStreamAndKeepsState() throws InterruptedException {
     untilShown("Crash node 1");
     lines.add("");
-    untilShown("The connection to Balsa was lost");
+    untilShown("This page is not receiving events from Balsa");
     untilShown("Node 1 is the leader of term 4");
     chromium.value("new Promise(requestAnimationFrame)");
     assertThat(chromium.value("document.getElementById('write').inert")).isEqualTo("true");

@@ -43,7 +43,7 @@ final class StoryTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"desktop, 1280, 800, false", "phone, 390, 664, true"})
+  @CsvSource({"desktop, 1280, 600, false", "phone, 390, 664, true"})
   void everyStepIsSoundAndLooksTheSameInSequenceAsByItsLink(
       String device, int width, int height, boolean isPhone)
       throws IOException, InterruptedException {
