@@ -26,7 +26,7 @@ export function requestLine({ what, one, text, client = 'A', micros }, number) {
  */
 export function appliedValuesOf(member) {
   if (member.isReal || member.role === 'server') return valuesOf(member);
-  return member.running ? valuesOf({ ...member, commit: member.commitIndex }) : new Map();
+  return member.running ? valuesOf({ ...member, commit: member.applied ?? member.commitIndex }) : new Map();
 }
 
 const valueAt = member => [...appliedValuesOf(member).values()].at(-1);

@@ -207,10 +207,10 @@ const CHANGES = {
       Object.assign(member, { isUnobserved: false, mayMissWrites: false, isLogUnknown: Boolean(line.inferred && !line.running && !line.last) });
       if (line.inferred) member.facts = { isSilent: true };
     }
-    const { running, role, term, vote, leader, durable, last, deadline = 0 } = line;
+    const { running, role, term, vote, leader, durable, last, applied, deadline = 0 } = line;
     /* Applied entries stay applied while the core rediscovers its commit index after a restart. */
     const commit = Math.max(member.commit, line.commit);
-    Object.assign(member, { running, role, term, vote, leader, commit, commitIndex: line.commit, durable, deadline, isInferred: Boolean(line.inferred) });
+    Object.assign(member, { running, role, term, vote, leader, commit, commitIndex: line.commit, applied, durable, deadline, isInferred: Boolean(line.inferred) });
     /* A node's first state line includes the tail of its log, which was written before the page connected. */
     if (line.entries) write(member, line.entries);
     endLogAt(member, last);
@@ -236,6 +236,8 @@ const CHANGES = {
     if (line.entries.length && line.entries[0][0] <= lastKnown(member)) state.overwritten++;
     write(member, line.entries);
     member.last = lastKnown(member);
+    /* Faulty code can replace a committed entry, which does not make the new entry committed. */
+    if (!member.isReal) member.commit = Math.min(member.commit, (line.entries[0]?.[0] ?? Infinity) - 1);
     member.durable = Math.min(member.durable, (line.entries[0]?.[0] ?? Infinity) - 1);
     member.writes.push({ sequence: line.sequence, last: member.last, micros: line.micros });
   },
@@ -297,7 +299,7 @@ const CHANGES = {
   'message-dropped'(state, line) {
     const flight = state.flights.find(each => each.flight === line.flight);
     state.flights = state.flights.filter(each => each !== flight);
-    state.losses.push({ ...flight, seq: line.seq, micros: line.micros, why: 'cut' });
+    if (flight) state.losses.push({ ...flight, seq: line.seq, micros: line.micros, why: 'cut' });
   },
   /** The message continues more slowly from where it is drawn. */
   'message-delayed'(state, { flight, micros, arrives }) {

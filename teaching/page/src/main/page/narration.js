@@ -1,13 +1,13 @@
 /* Describes events in sentences, which are shown above the picture and announced to screen readers. */
 import { texts } from './texts.js';
 
-const { happened } = texts;
-
 /** A screen reader cannot announce everything, so these events take priority. */
 const PRIORITY_EVENTS = new Set(['leader', 'committed', 'stopped']);
 
 export class Narration {
-  constructor() {
+  /** @param happened the sentence for each kind of event */
+  constructor(happened = texts.happened) {
+    this.happened = happened;
     this.sentences = [];
     this.committed = 0;
     this.configured = 0;
@@ -19,6 +19,7 @@ export class Narration {
   }
 
   add(lines) {
+    const { happened } = this;
     for (const line of lines) {
       const [key, ...facts] = this.#read(line) ?? [];
       if (!key) continue;
@@ -40,7 +41,7 @@ export class Narration {
       case 'commit':
         if (line.index <= this.committed) return undefined;
         this.committed = line.index;
-        return ['committed', line.index];
+        return ['committed', line.index, line.node];
       case 'started': return line.micros > 0 ? [line.start || line.entries?.length !== 0 ? 'started' : 'empty', line.node] : undefined;
       case 'proposed': return ['proposed', line.node, line.index];
       case 'refused': return line.reason === 'not-leader' ? ['notLeader', line.node, line.leader] : ['rejected', line.node];
@@ -51,7 +52,7 @@ export class Narration {
       case 'configuration': return this.#readConfiguration(line);
       case 'restore-snapshot': return ['restored', line.node, line.index];
       case 'stopped': return ['stopped', line.node];
-      case 'cut': case 'mended': case 'healed': return [line.kind];
+      case 'cut': case 'mended': case 'healed': case 'move': return [line.kind];
       default: return undefined;
     }
   }

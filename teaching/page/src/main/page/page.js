@@ -13,6 +13,8 @@ import { Logs } from './picture/logs.js';
 import { inFlight, isCut, membersOf } from './model.js';
 import { Playback } from './playback.js';
 import { reachesCore, STEP_MICROS, stepOf } from './run.js';
+import { Replay } from './replay/replay.js';
+import { ReplayPanel } from './replay/replay-panel.js';
 import { scriptOf } from './story/script.js';
 import { Sources } from './live/sources.js';
 import { Speaker } from './speaker.js';
@@ -23,6 +25,7 @@ import { CHAPTERS } from './story/story.js';
 import { Storyteller } from './story/storyteller.js';
 import { challengeTexts } from './challenges/texts-challenges.js';
 import { liveTexts } from './live/texts-live.js';
+import { replayTexts } from './replay/texts-replay.js';
 import { texts } from './texts.js';
 import { listenToTheme } from './theme.js';
 import { Watch } from './live/watch.js';
@@ -50,8 +53,9 @@ const speaker = new Speaker(byId('spoken'));
 const nodeControls = new NodeControls(act);
 const changes = new Changes({ acts: act, chooses: choose });
 const watch = new Watch({ goesTo: micros => { playback.goTo(micros); playback.play(); }, chooses: choose, opens: file => sources.openFile(file) });
+const replayPanel = new ReplayPanel(playback);
 const sources = new Sources({ shows: showSource, onError: notice });
-/** The panel that describes the cluster: the story or a challenge if it is simulated, the verdict if it is real. */
+/** The panel that describes the cluster: the story or a challenge if it is simulated, the verdict if it is real, or a replay's moves. */
 let sidePanel = story;
 
 function choose(id) {
@@ -60,8 +64,8 @@ function choose(id) {
 }
 
 function inspectNode(id) {
-  /* A real node's state is in the node panel, which the inspector would cover. */
-  if (sidePanel === watch) inspector.close();
+  /* The state of a real or replayed node is already beside the picture. */
+  if (sidePanel === watch || sidePanel === replayPanel) inspector.close();
   else if (!playback.run.core?.isModel) inspector.showNode(id);
   choose(id);
 }
@@ -108,8 +112,15 @@ const isReading = () => sidePanel === story && story.phase === 'story';
 
 const spanOf = ({ begin, end }) => Math.max(SPAN_MICROS_MIN, Math.ceil((end - begin) * 1.04 / 100_000) * 100_000);
 
-/** Switches the source. @param tape the events of a real cluster, or undefined for the simulation */
+/** Switches the source. @param tape the events of a real cluster, a replay, or undefined for the simulation */
 function showSource(tape) {
+  document.documentElement.classList.toggle('empty', Boolean(tape?.isEmpty));
+  if (tape instanceof Replay) {
+    sidePanel = replayPanel;
+    byId('motto').textContent = replayTexts.motto;
+    replayPanel.open(tape);
+    return;
+  }
   sidePanel = tape ? watch : story;
   chosen = tape?.members[0] ?? 1;
   nodeControls.writeTo(tape?.head.variable ?? 'lunch');
@@ -119,7 +130,6 @@ function showSource(tape) {
     story.open(story.address);
     return;
   }
-  document.documentElement.classList.toggle('empty', tape.isEmpty);
   playback.show(tape);
   /* Start at an outage if there is one, since it is more interesting than the beginning. */
   const [, outage] = playback.outages.ended;
@@ -182,6 +192,7 @@ function drawFrame() {
   const { classList } = document.documentElement;
   classList.toggle('free', sidePanel === story && story.phase === 'free');
   classList.toggle('challenge', sidePanel === challenges);
+  classList.toggle('replay', sidePanel === replayPanel);
   classList.toggle('quiz', sidePanel === story && story.phase === 'quiz');
   classList.toggle('reading', isReading());
   classList.toggle('scripted', isReading() && story.isOnScript);
@@ -234,6 +245,12 @@ function openAddress() {
   notice('');
   const link = location.hash.slice(1);
   if (sources.open(link)) return;
+  /* `balsa lab code` writes a recording into a copy of the page. */
+  const replay = byId('replay').textContent.trim();
+  if (replay && !link) {
+    sources.openText(replay);
+    return;
+  }
   if (sources.name !== 'simulated' || sidePanel === challenges) sources.choose('simulated');
   try {
     if (isChallengeLink(link)) {
@@ -252,16 +269,19 @@ function openAddress() {
 
 byId('share').addEventListener('click', share);
 byId('play').addEventListener('click', () => togglePlay());
-byId('back').addEventListener('click', () => playback.step(-1));
-byId('on').addEventListener('click', () => playback.step(1));
+byId('back').addEventListener('click', () => stepPlayback(-1));
+byId('on').addEventListener('click', () => stepPlayback(1));
 byId('time').addEventListener('input', () => playback.goTo(Number(byId('time').value)));
 byId('speed').addEventListener('input', drawSpeed);
 byId('present').textContent = liveTexts.toNow;
 byId('present').addEventListener('click', () => playback.follow());
 
+const stepPlayback = way => (sidePanel === replayPanel ? replayPanel : playback).step(way);
+
 function togglePlay() {
   if (sidePanel === challenges) return;
   if (playback.playing) playback.goTo(playback.now);
+  else if (sidePanel === replayPanel) replayPanel.playAll();
   else playback.play();
 }
 
@@ -281,7 +301,7 @@ function drawPace() {
 }
 
 listenToKeys({
-  togglePlay, step: way => isReading() ? story.turn(way) : sidePanel !== challenges && playback.step(way),
+  togglePlay, step: way => isReading() ? story.turn(way) : sidePanel !== challenges && stepPlayback(way),
   inspectNode: () => inspectNode(chosen), inspectMessage: inspectNextMessage,
   intercepts: letter => sidePanel === challenges && challenges.press(letter),
   choose: id => { if (playback.state.members[id]) choose(id); },

@@ -12,7 +12,7 @@ const PAUSE_MICROS = 1_000_000;
 
 const NUMBERS = ['node', 'nanos', 'from', 'to', 'term', 'vote', 'leader', 'commit', 'durable', 'last', 'index', 'sequence',
   'match', 'arrives', 'count', 'since', 'heardMillis', 'behind', 'syncMicros', 'roomBytes', 'shiftNanos', 'start', 'keep', 'tailBytes',
-  'omitted', 'prev', 'prevTerm', 'lastIndex', 'lastTerm'];
+  'omitted', 'prev', 'prevTerm', 'lastIndex', 'lastTerm', 'applied', 'flight'];
 const TRUTHS = ['running', 'granted', 'success', 'inferred', 'isDiskFull'];
 const TEXTS = ['message', 'why', 'what', 'reason', 'name', 'text'];
 const ROLES = ['follower', 'pre-candidate', 'candidate', 'leader'];
@@ -27,6 +27,9 @@ const isMember = member => Number.isInteger(member?.id) && member.id >= 1 && mem
   && typeof member.address === 'string' && ['string', 'undefined'].includes(typeof member.name);
 const areMembers = members => Array.isArray(members) && members.length > 0 && members.length <= LIMITS.members && members.every(isMember);
 
+const isReplay = replay => typeof replay?.passed === 'boolean' && Number.isInteger(replay.causeMove ?? 0)
+  && ['stage', 'title', 'detail', 'cause'].every(name => typeof replay[name] === 'string');
+
 const SHAPES = {
   ...Object.fromEntries(NUMBERS.map(name => [name, isNumber])),
   ...Object.fromEntries(TRUTHS.map(name => [name, value => typeof value === 'boolean'])),
@@ -36,6 +39,7 @@ const SHAPES = {
   error: value => ['missing', 'unreadable'].includes(value),
   role: value => ROLES.includes(value),
   entries: value => Array.isArray(value) && value.every(isEntry),
+  followers: value => Array.isArray(value) && value.every(row => Array.isArray(row) && row.every(isNumber)),
   lines: value => Array.isArray(value) && value.every(each => typeof each === 'string'),
 };
 
@@ -48,6 +52,7 @@ const REQUIRED_FIELDS = {
   refused: ['node', 'leader'], received: ['node', 'from'], explained: ['node', 'lines'], facts: ['node'],
   file: ['node', 'name'], log: ['node', 'entries'], members: ['members'], unobserved: ['node'], continued: ['nanos'],
   'restore-snapshot': ['node', 'index'], send: ['message', 'from', 'to', 'term'], lost: ['from', 'to'], cut: ['from', 'to'], mended: ['from', 'to'],
+  progress: ['node', 'followers'], move: ['text'], printed: ['node', 'text'],
 };
 
 function parse(text, number) {
@@ -65,6 +70,7 @@ export function headOf(text) {
   if (head.schema !== SCHEMA) reject('otherSchema', head.schema, SCHEMA);
   if (!areMembers(head.members)) reject('noMembers', LIMITS.members);
   if (!['string', 'undefined'].includes(typeof head.variable)) reject('wrong', 1, 'variable', head.variable);
+  if (head.replay !== undefined && !isReplay(head.replay)) reject('wrong', 1, 'replay', JSON.stringify(head.replay));
   return head;
 }
 

@@ -1,6 +1,7 @@
 /* Switches between the event sources: simulated, live and recorded. */
 import { byId, html, arrowKeyHandler } from '../dom.js';
 import { headOf, LIMITS, RecordingError, recordingOf } from './recording.js';
+import { Replay } from '../replay/replay.js';
 import { LiveTape, Tape } from './tape.js';
 import { liveTexts } from './texts-live.js';
 
@@ -116,7 +117,7 @@ export class Sources {
   openText(text) {
     try {
       const { head, lines } = recordingOf(text);
-      this.tapes.recorded = new Tape(head, lines);
+      this.tapes.recorded = head.replay ? new Replay(head, lines) : new Tape(head, lines);
       this.onError('');
       this.choose('recorded');
     } catch (error) {

@@ -18,8 +18,7 @@ export class TapeNarration extends Narration {
 
   /** @param happened the sentences for this cluster */
   constructor({ happened }) {
-    super();
-    this.happened = happened;
+    super(happened);
   }
 
   add(lines) {

@@ -29,14 +29,16 @@ function messageFields({ message, term, from, prev, prevTerm, entries = [], omit
   };
 }
 
-function nodeFields(member) {
-  const { running, role, term, vote, last, commitIndex, progress } = member;
+/** Returns a node's fields by their names in Figure 2. A field that is lost or unknown is undefined. */
+export function nodeFields(member) {
+  const { running, role, term, vote, last, commitIndex, applied, progress } = member;
   const column = place => running && role === 'leader' ? progress?.map(row => inspectorTexts.forNode(row[0], row[place])).join('  ') : undefined;
   return {
     currentTerm: term,
     votedFor: vote || inspectorTexts.noVote,
     'log[]': inspectorTexts.log(last, entryAt(member, last)?.term),
     commitIndex: running ? commitIndex : undefined,
+    lastApplied: running ? applied : undefined,
     'nextIndex[]': column(1),
     'matchIndex[]': column(2),
   };

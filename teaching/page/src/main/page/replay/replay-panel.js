@@ -1,0 +1,121 @@
+/* The panels of a replay: the checker's result and the moves, and the nodes' state and output in the current move. */
+import { byId, html } from '../dom.js';
+import { membersOf } from '../model.js';
+import { nodeFields } from '../picture/inspector.js';
+import { States } from '../states.js';
+import { texts } from '../texts.js';
+import { replayTexts } from './texts-replay.js';
+
+/** A move plays this many times slower than its simulated time, but within these bounds of real time. */
+const MOVE_SLOWER = 7;
+const WATCHED_MICROS_MIN = 1_200_000;
+const WATCHED_MICROS_MAX = 6_000_000;
+const STATE_FIELDS = ['currentTerm', 'votedFor', 'commitIndex', 'lastApplied'];
+
+/** Returns a map from the name of each row of the state table to the values of the nodes. */
+function stateRowsOf(state) {
+  const members = membersOf(state);
+  const leaders = members.filter(({ running, role, progress }) => running && role === 'leader' && progress);
+  return new Map([
+    [replayTexts.role, members.map(({ running, role }) => texts.roles[running ? role : 'stopped'])],
+    ...STATE_FIELDS.map(field => [field, members.map(member => nodeFields(member)[field])]),
+    ...leaders.flatMap(({ id, progress }) => ['nextIndex', 'matchIndex'].map((field, place) =>
+      [replayTexts.ofLeader(field, id), members.map(member => progress.find(([follower]) => follower === member.id)?.[place + 1])])),
+  ]);
+}
+
+export class ReplayPanel {
+  isEarly = false;
+
+  constructor(playback) {
+    this.playback = playback;
+  }
+
+  /** Shows the end of a replay, which is the moment that the result describes. */
+  open(replay) {
+    const { stage, passed, title, detail, cause, causeMove } = replay.result;
+    Object.assign(this, { replay, number: undefined, earlier: new States(replay.lines, replay.members) });
+    this.buttons = replay.moves.map(({ text }, number) => html('button', { onclick: () => this.#show(number) },
+      html('b', { class: cause && number === causeMove ? 'no' : '' }, `${number || ''}`), text));
+    byId('story').replaceChildren(
+      html('p', { class: `verdict ${passed ? 'good' : 'bad'}` }, `${passed ? replayTexts.passed : replayTexts.failed} · ${stage}`),
+      html('h2', {}, title || replayTexts.healthy),
+      html('p', {}, detail),
+      ...cause ? [html('p', { class: 'why' }, html('b', {}, replayTexts.cause(causeMove)), ' ', cause)] : [],
+      html('ol', { class: 'moves', 'aria-label': replayTexts.moves }, ...this.buttons.map(button => html('li', {}, button))));
+    this.playback.show(replay);
+    this.#show(replay.moves.length - 1);
+  }
+
+  /** Goes to the end of the previous move (-1), or plays the next one (1). */
+  step(way) {
+    const number = this.number + way;
+    if (!this.replay.moves[number]) this.#show(this.number);
+    else if (way < 0) this.#show(number);
+    else this.#play(number, () => this.#show(number));
+  }
+
+  /** Plays the remaining moves, or all of them if the last one has ended. */
+  playAll() {
+    const { moves, end } = this.replay;
+    if (this.playback.now < end) this.playback.play(undefined, () => this.#playFrom(this.number + 1));
+    else this.#playFrom(this.number + 1 < moves.length ? this.number + 1 : 1);
+  }
+
+  #playFrom(number) {
+    if (this.replay.moves[number]) this.#play(number, () => this.#playFrom(number + 1));
+    else this.#show(number - 1);
+  }
+
+  #play(number, then) {
+    const { playback, replay } = this;
+    const begin = (replay.moves[number - 1]?.end ?? -1) + 1;
+    this.#select(number);
+    const micros = replay.end - begin || 1;
+    playback.slower = Math.min(WATCHED_MICROS_MAX, Math.max(WATCHED_MICROS_MIN, micros * MOVE_SLOWER)) / micros;
+    playback.goTo(begin);
+    playback.play(undefined, then);
+    this.#revealMove();
+  }
+
+  #show(number) {
+    this.#select(number);
+    this.playback.goTo(this.replay.end);
+    this.#revealMove();
+  }
+
+  #select(number) {
+    const { replay, buttons } = this;
+    const { text, end } = replay.moves[number];
+    replay.end = end;
+    if (number === this.number) return;
+    Object.assign(this, { number, before: stateRowsOf(this.earlier.at(replay.moves[Math.max(0, number - 1)].end)) });
+    /* The list is a single tab stop. */
+    buttons.forEach((button, each) => Object.assign(button, { ariaCurrent: each === number ? 'step' : null, tabIndex: each === number ? 0 : -1 }));
+    if (buttons.includes(document.activeElement)) buttons[number].focus({ preventScroll: true });
+    byId('move').replaceChildren(html('b', {}, replayTexts.position(number, buttons.length - 1)), ' ', text);
+  }
+
+  /** Draws the state and the output up to the moment that is shown. */
+  check(state, { now }) {
+    const printed = this.replay.moves[this.number].printed.filter(line => line.micros <= now);
+    const row = ([name, values]) => html('tr', {}, html('th', { scope: 'row' }, name), ...values.map((value, place) =>
+      html('td', {}, html(value === this.before.get(name)?.[place] || value === undefined ? 'span' : 'mark', {}, `${value ?? '–'}`))));
+    byId('moves').replaceChildren(
+      html('h3', {}, html('b', {}, replayTexts.state), html('span', {}, replayTexts.changed)),
+      html('table', { class: 'state' },
+        html('thead', {}, html('tr', {}, html('th', { class: 'corner' }, texts.nodeColumn),
+          ...membersOf(state).map(({ id }) => html('th', { scope: 'col' }, `${id}`)))),
+        html('tbody', {}, ...[...stateRowsOf(state)].map(row))),
+      html('h3', {}, html('b', {}, replayTexts.printed)),
+      html('pre', { id: 'printed' }, ...printed.map(({ node, text }) => html('span', { class: 'line' }, html('b', {}, replayTexts.printedBy(node)), text)),
+        ...printed.length ? [] : [html('span', { class: 'line none' }, replayTexts.nothingPrinted)]));
+  }
+
+  /** Scrolls the list, but not the page, to the current move. */
+  #revealMove() {
+    const button = this.buttons[this.number];
+    const list = button.closest('ol');
+    list.scrollTop = Math.min(button.offsetTop, Math.max(list.scrollTop, button.offsetTop + button.offsetHeight - list.clientHeight));
+  }
+}
