@@ -4,12 +4,14 @@ import { membersOf } from '../model.js';
 import { nodeFields } from '../picture/inspector.js';
 import { States } from '../states.js';
 import { texts } from '../texts.js';
+import { MOVE_MICROS } from './replay.js';
 import { replayTexts } from './texts-replay.js';
 
-/** A move plays this many times slower than its simulated time, but within these bounds of real time. */
+/** A move plays this many times slower than its simulated time, unless that would take too long. */
 const MOVE_SLOWER = 7;
-const WATCHED_MICROS_MIN = 1_200_000;
 const WATCHED_MICROS_MAX = 6_000_000;
+/** How long the outcome of a move is shown before the next move plays, in real time. */
+const REST_MICROS = 1_200_000;
 const STATE_FIELDS = ['currentTerm', 'votedFor', 'commitIndex', 'lastApplied'];
 
 /** Returns a map from the name of each row of the state table to the values of the nodes. */
@@ -58,21 +60,27 @@ export class ReplayPanel {
   /** Plays the remaining moves, or all of them if the last one has ended. */
   playAll() {
     const { moves, end } = this.replay;
-    if (this.playback.now < end) this.playback.play(undefined, () => this.#playFrom(this.number + 1));
+    if (this.playback.now < end) this.playback.play(undefined, () => this.#restAndContinue());
     else this.#playFrom(this.number + 1 < moves.length ? this.number + 1 : 1);
   }
 
   #playFrom(number) {
-    if (this.replay.moves[number]) this.#play(number, () => this.#playFrom(number + 1));
+    if (this.replay.moves[number]) this.#play(number, () => this.#restAndContinue());
     else this.#show(number - 1);
+  }
+
+  #restAndContinue() {
+    const { playback, replay } = this;
+    playback.slower = REST_MICROS / MOVE_MICROS;
+    playback.goTo(replay.end + 1 - MOVE_MICROS);
+    playback.play(undefined, () => this.#playFrom(this.number + 1));
   }
 
   #play(number, then) {
     const { playback, replay } = this;
-    const begin = (replay.moves[number - 1]?.end ?? -1) + 1;
+    const begin = replay.moves[number - 1].end + 1;
     this.#select(number);
-    const micros = replay.end - begin || 1;
-    playback.slower = Math.min(WATCHED_MICROS_MAX, Math.max(WATCHED_MICROS_MIN, micros * MOVE_SLOWER)) / micros;
+    playback.slower = Math.min(MOVE_SLOWER, WATCHED_MICROS_MAX / (replay.end - begin));
     playback.goTo(begin);
     playback.play(undefined, then);
     this.#revealMove();

@@ -2,8 +2,8 @@
 import { Narration } from '../narration.js';
 import { replayTexts } from './texts-replay.js';
 
-/** Most moves take no simulated time, so each is shifted by this much more than the one before it. */
-const MOVE_MICROS = 100;
+/** Each move is extended by this much, so that the playback can rest on its outcome. */
+export const MOVE_MICROS = 100;
 
 export class Replay {
   isReadOnly = true;

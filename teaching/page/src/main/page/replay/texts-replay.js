@@ -6,7 +6,7 @@ export const replayTexts = {
   passed: 'Passed',
   failed: 'Failed',
   healthy: 'This is a healthy run.',
-  cause: number => number ? `First departure from Figure 2, in move ${number}:` : 'First departure from Figure 2:',
+  cause: number => number ? `First mistake, in move ${number}:` : 'First mistake:',
   moves: 'Moves',
   start: 'The cluster starts.',
   position: (number, count) => number ? `Move ${number} of ${count}` : 'Before move 1',

@@ -50,10 +50,10 @@ final class ReplayTest {
   private Chromium chromium;
   private int moveCount;
 
-  /** Returns the recording of a failure that has a cause and at least two moves. */
+  /** Returns the recording of a failure that has at least two moves. */
   private static String failure() throws IOException {
     try (InputStream sample =
-        requireNonNull(ReplayTest.class.getResourceAsStream("two-leaders.ndjson"))) {
+        requireNonNull(ReplayTest.class.getResourceAsStream("figure-8.ndjson"))) {
       return new String(sample.readAllBytes(), UTF_8);
     }
   }
@@ -108,12 +108,13 @@ final class ReplayTest {
 
   @Test
   void opensAsARecordingAndShowsMarkupAsText() throws InterruptedException {
-    chromium.value("Object.assign(lines[0].replay, { passed: true, title: '<img>', cause: '' })");
+    chromium.value("Object.assign(lines[0].replay, { passed: true, title: '<img>' })");
+    chromium.value("Object.assign(lines[0].replay, { cause: '<i>', causeMove: 2 })");
     chromium.value("lines.push({ kind: 'printed', node: 1, text: '<img> *a*' })");
     chromium.value("moves.at(-1).text = '<img>'");
     openLines();
     assertShows(moveCount);
-    assertThat(text("#story")).contains("Passed", "<img>").doesNotContain("departure");
+    assertThat(text("#story")).contains("Passed", "<img>", "in move 2: <i>");
     assertThat(chromium.value("document.images.length")).isEqualTo("0");
   }
 
