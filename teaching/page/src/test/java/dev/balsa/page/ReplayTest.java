@@ -1,16 +1,17 @@
 package dev.balsa.page;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.lab.code.Checker;
+import dev.balsa.lab.code.Stage;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.BrowserTest;
+import dev.balsa.testing.Sources;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,16 +47,22 @@ final class ReplayTest {
       })()
       """;
 
+  private static String failure = "";
+
   @TempDir private Path directory;
   private Chromium chromium;
   private int moveCount;
 
-  /** Returns the recording of a failure that has at least two moves. */
-  private static String failure() throws IOException {
-    try (InputStream sample =
-        requireNonNull(ReplayTest.class.getResourceAsStream("figure-8.ndjson"))) {
-      return new String(sample.readAllBytes(), UTF_8);
-    }
+  /** Records the failure of a solution that votes without comparing logs, and prints messages. */
+  @BeforeAll
+  static void checkASolution() throws IOException, InterruptedException {
+    String source =
+        Files.readString(Sources.root().resolve("teaching/lab/src/test/solutions/batches.txt"))
+            .replace("&& isUpToDate", "")
+            .replace(
+                "switch (message) {",
+                "System.out.println(\"</script>\" + message); switch (message) {");
+    failure = Checker.find().check(source, Stage.REPLICATION, result -> {}).getLast().replay();
   }
 
   @BeforeEach
@@ -63,7 +70,7 @@ final class ReplayTest {
     chromium = OpenPage.reload();
     String page = Files.readString(Path.of(URI.create(BuiltPage.address())));
     assertThat(page).containsOnlyOnce(START_TAG + "</script>");
-    String filled = page.replace(START_TAG, START_TAG + failure().replace("<", "\\u003c"));
+    String filled = page.replace(START_TAG, START_TAG + failure.replace("<", "\\u003c"));
     chromium.open(Files.writeString(directory.resolve("replay.html"), filled).toUri().toString());
     chromium.value(EXPECTATIONS);
     moveCount = Integer.parseInt(chromium.value("moves.length"));

@@ -23,9 +23,6 @@ record Search(Solution solution, Stage stage) {
   /** A longer run is reported only if there is no other. */
   private static final int MOVES_MAX = 30;
 
-  private static final List<Move> HEALTHY =
-      List.of(Move.WAIT, new Move(Move.Kind.ISOLATE, 1, 0), Move.WAIT, Move.HEAL, Move.WAIT);
-
   /** A run that shows harm teaches more than one that only shows a departure from a rule. */
   private static final Comparator<Cluster> BEST_FIRST =
       Comparator.comparing((Cluster run) -> run.moves().size() > MOVES_MAX)
@@ -39,8 +36,7 @@ record Search(Solution solution, Stage stage) {
     List<Cluster> departures = new ArrayList<>();
     int lastRun = runs;
     for (int run = 0; run <= lastRun && failures.size() < FAILURES_MAX; run++) {
-      Cluster cluster =
-          run == 0 ? play(3, HEALTHY) : RandomRun.play(solution, stage, firstSeed + run);
+      Cluster cluster = run == 0 ? healthy() : RandomRun.play(solution, stage, firstSeed + run);
       if (cluster.failure() != null) {
         failures.add(shorten(cluster, Cluster::failure));
         if (failures.getLast().moves().size() <= MOVES_MAX) {
@@ -59,7 +55,7 @@ record Search(Solution solution, Stage stage) {
    * @param console receives what the solution prints
    */
   StageResult check(StudentConsole console) {
-    Cluster found = find(0, stage.runs()).orElseGet(() -> play(3, HEALTHY));
+    Cluster found = find(0, stage.runs()).orElseGet(() -> healthy());
     Replay replay = new Replay(found.nodes().size(), console);
     Cluster again = play(found.nodes().size(), found.moves(), replay);
     if (!Objects.equals(found.failure(), again.failure())
@@ -96,6 +92,21 @@ record Search(Solution solution, Stage stage) {
       }
     }
     return best;
+  }
+
+  /** Plays the story of the lab: a leader is elected, cut off and replaced, and then catches up. */
+  private Cluster healthy() {
+    List<Move> moves = new ArrayList<>();
+    for (int leader = 1; leader <= 2; leader++) {
+      moves.addAll(List.of(new Move(Move.Kind.TIMEOUT, leader, 0), Move.STEP, Move.STEP, Move.RUN));
+      if (stage.includes(Stage.REPLICATION)) {
+        moves.addAll(List.of(new Move(Move.Kind.WRITE, leader, 0), Move.RUN));
+      }
+      moves.addAll(List.of(new Move(Move.Kind.HEARTBEAT, leader, 0), Move.RUN));
+      moves.add(leader == 1 ? new Move(Move.Kind.ISOLATE, leader, 0) : Move.HEAL);
+    }
+    moves.add(Move.WAIT);
+    return play(3, moves);
   }
 
   private Cluster play(int size, List<Move> moves) {
