@@ -16,7 +16,6 @@ import dev.balsa.server.Server;
 import dev.balsa.server.ServerConfig;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServiceSettings;
-import dev.balsa.server.metrics.WarningLog;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.server.process.MemberStoppedException;
 import java.io.BufferedReader;
@@ -50,10 +49,11 @@ public final class LabNode implements Server.Lifecycle {
   private static final int ONE_STEP_SECONDS_MAX = 60;
 
   /** A strong reference, because a garbage-collected logger loses its level. */
-  private static final Logger MEMBER_LOGGER = Logger.getLogger(MemberConfig.class.getPackageName());
+  private static final Logger BALSA_LOGGER = Logger.getLogger("dev.balsa");
 
-  /** Suppressed, because students stop and pause nodes on purpose. */
-  private static final Logger WARNING_LOGGER = Logger.getLogger(WarningLog.class.getName());
+  /** Warns of a rejected peer, such as a node that a student started with another --size. */
+  private static final Logger PEER_LOGGER =
+      Logger.getLogger(MemberConfig.class.getPackageName() + ".net");
 
   private final LabNodeArguments arguments;
   private final Layout layout;
@@ -85,10 +85,10 @@ public final class LabNode implements Server.Lifecycle {
    * @return the exit code if the node cannot start or fails; after Ctrl-C the JVM exits with 130
    */
   public static int run(LabNodeArguments arguments) {
-    // Limit the console to the output that the assignment requires. The mirrors report leader
-    // changes.
-    MEMBER_LOGGER.setLevel(Level.WARNING);
-    WARNING_LOGGER.setLevel(Level.OFF);
+    // Warnings address operators, and students stop and pause nodes on purpose. The console log
+    // reports leader changes.
+    BALSA_LOGGER.setLevel(Level.SEVERE);
+    PEER_LOGGER.setLevel(Level.WARNING);
     MemberSettings settings;
     LabNode labNode;
     try {
@@ -230,7 +230,7 @@ public final class LabNode implements Server.Lifecycle {
             + layout.address(node)
             + ", clients at "
             + layout.client(node).getPort()
-            + ", folder "
+            + ", directory "
             + layout.directory().toAbsolutePath().normalize()
             + ", pid "
             + ProcessHandle.current().pid());

@@ -55,21 +55,29 @@ final class Warnings {
   void durations(DurationHistogram syncs, DurationHistogram applies, long lateHeartbeats) {
     increase(
         slower(syncs, SLOW_SYNC_NANOS),
-        "slow fdatasync: %d syncs of the log took over 1 s; use a faster or dedicated disk");
+        "sync",
+        "syncs",
+        "slow fdatasync: %s of the log took over 1 s; use a faster or dedicated disk");
     increase(
         slower(applies, SLOW_APPLY_NANOS),
-        "apply request took too long: %d batches of entries took over 128 ms; check for very large"
+        "batch",
+        "batches",
+        "apply request took too long: %s of entries took over 128 ms; check for very large"
             + " requests, CPU starvation and swapping");
     increase(
         lateHeartbeats,
-        "leader failed to send out heartbeat on time: %d were over one interval late; check for"
+        "was",
+        "were",
+        "leader failed to send out heartbeat on time: %s over one interval late; check for"
             + " CPU starvation, or raise --heartbeat-interval and --election-timeout");
   }
 
   void failedProposals(long count) {
     increase(
         count,
-        "%d writes failed or timed out; check for leader changes, a lost quorum and slow disks");
+        "write",
+        "writes",
+        "%s failed or timed out; check for leader changes, a lost quorum and slow disks");
   }
 
   void peers(Collection<PeerConnectionStatus> links) {
@@ -96,7 +104,9 @@ final class Warnings {
       if (link.lastDrop() != null) {
         increase(
             link.dropped(),
-            "dropped %d messages because the send buffer was full or the connection was down: "
+            "message",
+            "messages",
+            "dropped %s because the send buffer was full or the connection was down: "
                 + peer.replace("%", "%%"));
       }
     }
@@ -132,11 +142,11 @@ final class Warnings {
     }
   }
 
-  private void increase(long count, String format) {
+  private void increase(long count, String singular, String plural, String format) {
     long added = count - reportedCounts.getOrDefault(format, 0L);
     if (added > 0 && !silentUntilNanos.containsKey(format)) {
       reportedCounts.put(format, count);
-      warn(format, REPEAT, format.formatted(added));
+      warn(format, REPEAT, format.formatted(added + " " + (added == 1 ? singular : plural)));
     }
   }
 

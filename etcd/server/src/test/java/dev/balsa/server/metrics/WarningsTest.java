@@ -37,11 +37,11 @@ class WarningsTest {
     assertThat(at(0, read)).isEmpty();
     timings.logSyncs().record(1_100_000_000);
     timings.applies().record(200_000_000);
-    assertThat(at(1, read)).contains("slow fdatasync: 1 ", "took too long: 1 ");
+    assertThat(at(1, read)).contains("slow fdatasync: 1 sync of", "took too long: 1 batch of");
     timings.logSyncs().record(1_100_000_000);
     timings.logSyncs().record(1_100_000_000);
     assertThat(at(60, read)).isEmpty();
-    assertThat(at(61, read)).startsWith("slow fdatasync: 2 ").hasLineCount(1);
+    assertThat(at(61, read)).startsWith("slow fdatasync: 2 syncs of").hasLineCount(1);
     assertThat(at(200, read)).isEmpty();
   }
 
