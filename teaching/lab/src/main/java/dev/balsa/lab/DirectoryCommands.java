@@ -60,7 +60,7 @@ final class DirectoryCommands {
         }
         List<String> deleted =
             Directory.clear(options.settings(null).layout(options.chosenDirectory()));
-        System.out.println("Deleted " + deleted.size() + " files and directories: " + deleted);
+        System.out.println("Deleted: " + deleted);
         return ExitCode.DONE.number();
       });
     }

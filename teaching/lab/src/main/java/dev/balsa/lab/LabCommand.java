@@ -186,7 +186,7 @@ public final class LabCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--step is " + stepSeconds + "; it must be from 0 to " + STEP_SECONDS_MAX + " seconds");
     }
-    return act(
+    return attempt(
         rebuildOptions.plan(PAUSE_AUTO),
         SIZE,
         true,

@@ -17,7 +17,9 @@ final class NodeProgress {
     NodeView self = views.get(node);
     if (self == null) {
       return List.of(
-          "Node " + node + " is not responding: it is stopped or paused. Check with: balsa lab ps");
+          "Node "
+              + node
+              + " is not responding: it may be stopped or paused. Check with: balsa lab ps");
     }
     List<String> lines = new ArrayList<>();
     lines.add("role          " + self.role() + " in term " + self.term());
@@ -76,11 +78,14 @@ final class NodeProgress {
           + ".";
     }
     if (self.lastContactMillis() < 0 || self.lastContactMillis() > SILENCE_MILLIS) {
-      return "It receives no heartbeats: it is partitioned, or was started with other ports.";
+      return "It receives no heartbeats: it may be partitioned, or use other ports.";
     }
     long behind = leader.commitIndex() - self.appliedIndex();
     return behind <= 0
         ? "It is not behind: it has applied everything the leader knows to be committed."
-        : "It is " + behind + " entries behind and catching up; check again in a moment.";
+        : "It is "
+            + behind
+            + (behind == 1 ? " entry" : " entries")
+            + " behind; check again in a moment.";
   }
 }

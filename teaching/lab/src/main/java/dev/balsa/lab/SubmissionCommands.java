@@ -251,7 +251,11 @@ final class SubmissionCommands {
             .println(
                 "Report: "
                     + shown(html)
-                    + (printed ? " (also as PDF)" : " (a PDF needs Chrome or Chromium)"));
+                    + (printed
+                        ? " (also as PDF)"
+                        : browser.isPresent()
+                            ? " (the browser did not create a PDF)"
+                            : " (a PDF needs Chrome or Chromium)"));
       }
       return reports;
     }

@@ -12,6 +12,7 @@ import dev.balsa.lab.screen.Terminal;
 import dev.balsa.lab.script.MachineFacts;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -60,7 +61,7 @@ final class TmuxCommand implements Callable<Integer> {
   public Integer call() {
     if (!MachineFacts.onPath("tmux")) {
       System.err.println(
-          "tmux is not installed; 'balsa lab watch' shows the same in one terminal without it.");
+          "tmux is not on the PATH; 'balsa lab watch' shows the same in one terminal without it.");
       return ExitCode.FAILED.number();
     }
     if (!detached && !Terminal.present()) {
@@ -70,9 +71,15 @@ final class TmuxCommand implements Callable<Integer> {
     DirectorySettings settings = options.settings(size);
     Layout layout = settings.layout(options.chosenDirectory());
     try {
-      LabNodes.checkFree(layout);
-      settings.write(layout.directory());
-      return open(layout);
+      String session = session(layout);
+      // A session outlives a terminal that is closed, and so do its nodes.
+      boolean exists = exists(session);
+      if (!exists || new ProcessRegistry(layout.directory()).alive().isEmpty()) {
+        LabNodes.checkFree(layout);
+        settings.write(layout.directory());
+        create(session, exists, layout);
+      }
+      return attach(session, layout);
     } catch (BusyException busy) {
       System.err.println(busy.getMessage());
       return busy.portBusy() ? ExitCode.ADDRESS_BUSY.number() : ExitCode.SECOND_COPY.number();
@@ -85,15 +92,21 @@ final class TmuxCommand implements Callable<Integer> {
     }
   }
 
-  private int open(Layout layout) throws IOException, InterruptedException {
+  private void create(String session, boolean replace, Layout layout)
+      throws IOException, InterruptedException {
     Files.createDirectories(layout.hidden("."));
     for (long node : layout.nodes()) {
       ConsoleLog.createAbsent(List.of(layout.customLog(node)));
     }
     writeStartScript(layout);
     int size = layout.size();
-    String session = session(layout.directory());
-    tmux("new-session", "-d", "-s", session, "-x", "160", "-y", "48", "-c", directory(layout));
+    // A single command line, because the server exits when it has no session and no client.
+    List<String> start =
+        new ArrayList<>(replace ? List.of("kill-session", "-t", "=" + session, ";") : List.of());
+    start.addAll(
+        List.of(
+            "new-session", "-d", "-s", session, "-x", "160", "-y", "48", "-c", directory(layout)));
+    tmux(start.toArray(String[]::new));
     tmux("set-option", "-t", session, "mouse", "on");
     tmux("set-option", "-t", session, "pane-border-status", "top");
     tmux("set-option", "-t", session, "pane-border-format", " #{pane_title} ");
@@ -108,6 +121,9 @@ final class TmuxCommand implements Callable<Integer> {
       type(session, size + (int) node - 1, "tail -f " + log, "tail -n +1 -F " + log);
     }
     tmux("select-pane", "-t", session + ":0.0");
+  }
+
+  private int attach(String session, Layout layout) throws IOException, InterruptedException {
     if (detached) {
       System.out.println(
           "Session "
@@ -124,10 +140,9 @@ final class TmuxCommand implements Callable<Integer> {
       new ProcessRegistry(layout.directory()).stopAll();
     } finally {
       // The session is already gone if the user has closed all panes.
-      command("kill-session", "-t", "=" + session)
-          .redirectError(ProcessBuilder.Redirect.DISCARD)
-          .start()
-          .waitFor();
+      if (exists(session)) {
+        tmux("kill-session", "-t", "=" + session);
+      }
     }
     System.out.println("The session is closed and all its nodes are stopped.");
     System.out.println(
@@ -160,9 +175,15 @@ final class TmuxCommand implements Callable<Integer> {
     }
   }
 
-  private static String session(Path directory) {
-    String name = directory.toAbsolutePath().normalize().getFileName().toString();
-    return name.replaceAll("[^A-Za-z0-9_-]", "_");
+  /** Returns a name that distinguishes directories that have the same file name. */
+  private static String session(Layout layout) {
+    String directory = directory(layout);
+    String name = String.valueOf(Path.of(directory).getFileName());
+    return name.replaceAll("[^A-Za-z0-9_-]", "_") + "-" + Integer.toHexString(directory.hashCode());
+  }
+
+  private static boolean exists(String session) throws IOException, InterruptedException {
+    return command("has-session", "-t", "=" + session).start().waitFor() == 0;
   }
 
   private static String directory(Layout layout) {
@@ -201,16 +222,20 @@ final class TmuxCommand implements Callable<Integer> {
   }
 
   private static void tmux(String... arguments) throws IOException, InterruptedException {
-    if (command(arguments).start().waitFor() != 0) {
+    Process process = command(arguments).start();
+    String errors = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (process.waitFor() != 0) {
       throw new IOException(
-          "tmux " + String.join(" ", arguments) + " failed; tmux 3.1 or later is required");
+          "'tmux %s' failed: %s%nSee: balsa faq lab-tmux-fails"
+              .formatted(String.join(" ", arguments), errors.strip()));
     }
   }
 
   private static ProcessBuilder command(String... arguments) {
     List<String> command = new ArrayList<>(List.of("tmux", "-L", SERVER, "-f", "/dev/null"));
     command.addAll(List.of(arguments));
-    ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+    ProcessBuilder builder =
+        new ProcessBuilder(command).inheritIO().redirectError(ProcessBuilder.Redirect.PIPE);
     builder.environment().remove("TMUX");
     return builder;
   }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A file that is replaced atomically, so readers see either the old or the new content. Detects
  * changes by other processes. Not thread-safe.
  */
-final class AtomicFile {
+public final class AtomicFile {
   /*
    * The new content is written to a temporary file in the same directory and then renamed, which is
    * atomic for readers and under kill -9. Nothing is synced, because the data is durable in the
@@ -43,6 +43,11 @@ final class AtomicFile {
   AtomicFile(Path path) {
     this.path = path;
     this.temp = path.resolveSibling(path.getFileName() + TEMP_SUFFIX);
+  }
+
+  /** Replaces a file, so that an interrupted command never leaves a part of it. */
+  public static void write(Path path, byte[] content) throws IOException {
+    new AtomicFile(path).replace(ByteBuffer.wrap(content));
   }
 
   Path path() {

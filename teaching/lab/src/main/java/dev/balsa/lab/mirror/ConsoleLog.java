@@ -159,8 +159,7 @@ public final class ConsoleLog implements NodeObserver, AutoCloseable {
       }
       closed = true;
       if (dropped > 0) {
-        System.err.println(
-            dropped + " lines of the console log were dropped: the disk is too slow.");
+        System.err.println("The console log's queue was full. Lines dropped: " + dropped);
       }
     }
     try {

@@ -49,7 +49,7 @@ public record DirectorySettings(int size, int basePort) {
       return read;
     } catch (IllegalArgumentException corrupt) {
       throw new IllegalArgumentException(
-          file + " does not specify the cluster size and base port. Delete it, or pass --size.",
+          file + " does not specify the cluster size and base port. Delete it to use the defaults.",
           corrupt);
     }
   }
@@ -66,7 +66,7 @@ public record DirectorySettings(int size, int basePort) {
     Files.createDirectories(file.toAbsolutePath().getParent());
     String text = SIZE + "=" + size + "\n" + BASE_PORT + "=" + basePort + "\n";
     if (!Files.exists(file) || !Files.readString(file).equals(text)) {
-      Files.writeString(file, text);
+      AtomicFile.write(file, text.getBytes(StandardCharsets.UTF_8));
     }
   }
 

@@ -50,14 +50,13 @@ public final class FlappingDetector {
         load > 2.0 * processors
             ? String.format(
                 Locale.ROOT,
-                "This machine is overloaded (load %.1f on %d processors), so heartbeats arrive late: "
+                "This machine is overloaded (load %.1f, processors: %d), which can delay heartbeats: "
                     + "close other applications.",
                 load,
                 processors)
-            : "Either heartbeats arrive late (a slow disk, a suspended machine), or two nodes were"
-                + " started with different --size or --base-port and disagree on the voters: stop"
-                + " all nodes and restart them with the same options.";
-    return "The leader changed "
+            : "Heartbeats may be late (a slow disk, a suspended machine). If the nodes were started"
+                + " with different --size or --base-port, restart them with the same options.";
+    return "The term changed "
         + changesNanos.size()
         + " times in "
         + WINDOW_SECONDS

@@ -33,9 +33,8 @@ public record MachineFacts(List<String> lines, @Nullable String fault) {
             + System.getProperty("os.name")
             + " "
             + System.getProperty("os.arch")
-            + ", "
-            + Runtime.getRuntime().availableProcessors()
-            + " processors");
+            + ", processors: "
+            + Runtime.getRuntime().availableProcessors());
     Path directory = layout.directory().toAbsolutePath().normalize();
     lines.add("Lab directory   " + directory);
     try {
@@ -71,7 +70,7 @@ public record MachineFacts(List<String> lines, @Nullable String fault) {
     }
     lines.add(
         "tmux            "
-            + (onPath("tmux") ? "yes" : "not installed; 'balsa lab watch' works without it"));
+            + (onPath("tmux") ? "yes" : "not on the PATH; 'balsa lab watch' works without it"));
     return new MachineFacts(lines, fault);
   }
 

@@ -1,5 +1,6 @@
 package dev.balsa.lab.submission;
 
+import dev.balsa.lab.mirror.AtomicFile;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.transcript.Assignment;
 import java.io.IOException;
@@ -146,8 +147,11 @@ public final class Course {
 
   /** Saves this profile in an existing working directory, where all lab commands then use it. */
   public void write(Path directory) throws IOException {
-    Files.write(
-        file(directory), Arrays.stream(Key.values()).map(key -> key + " = " + get(key)).toList());
+    String text =
+        Arrays.stream(Key.values())
+            .map(key -> key + " = " + get(key) + "\n")
+            .collect(Collectors.joining());
+    AtomicFile.write(file(directory), text.getBytes(StandardCharsets.UTF_8));
   }
 
   private static Path file(Path directory) {

@@ -1,8 +1,10 @@
 package dev.balsa.lab.submission;
 
+import dev.balsa.lab.mirror.AtomicFile;
 import dev.balsa.lab.mirror.JsonObjects;
 import dev.balsa.server.text.PythonJson;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
@@ -90,6 +92,6 @@ public record Student(String srn, String name, String section) {
 
   /** Saves this student in a working directory. */
   public void write(Path directory) throws IOException {
-    Files.writeString(directory.resolve(FILE), json());
+    AtomicFile.write(directory.resolve(FILE), json().getBytes(StandardCharsets.UTF_8));
   }
 }
