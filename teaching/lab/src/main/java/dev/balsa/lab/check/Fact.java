@@ -14,12 +14,6 @@ public record Fact(Requirement requirement, boolean holds, String expected, Stri
     return new Fact(requirement, expected.equals(found), expected.toString(), found.toString());
   }
 
-  /** Returns a check that a measurement does not exceed a limit. */
-  public static Fact atMost(Requirement requirement, long limit, long found, String unit) {
-    return new Fact(
-        requirement, found <= limit, "at most " + limit + " " + unit, found + " " + unit);
-  }
-
   @Override
   public Outcome evaluate() {
     return holds ? Outcome.pass(found) : Outcome.fail(expected, found);

@@ -109,12 +109,9 @@ public record NodeFiles(long node, String log, String storage, String state, Str
     return last;
   }
 
-  /** Returns the console lines that were appended since {@code before} was read. */
-  public List<String> consoleSince(NodeFiles before) {
-    return console
-        .substring(Math.min(before.console().length(), console.length()))
-        .lines()
-        .toList();
+  /** Returns how many writes the node's demo client has reported, over all of its starts. */
+  public long reportedWrites() {
+    return console.lines().filter(line -> line.startsWith("Done writing ")).count();
   }
 
   private static long term(ObjectNode fields) {

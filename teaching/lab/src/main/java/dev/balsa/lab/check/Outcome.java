@@ -17,9 +17,4 @@ public record Outcome(boolean passed, String text) {
   public static Outcome fail(String expected, Object actual) {
     return new Outcome(false, "expected " + expected + ", found " + actual);
   }
-
-  /** Returns a copy with the given text appended. */
-  public Outcome with(String more) {
-    return new Outcome(passed, text + more);
-  }
 }

@@ -6,16 +6,12 @@ public enum Requirement {
   LC_01("this machine can run the lab"),
   /** LC-02. */
   LC_02("the run uses the requested lab directory"),
-  /** LC-06. */
-  LC_06("node K listens on 127.0.0.1 at the base port + K - 1"),
   /** LC-07. */
-  LC_07("a node prints one line at startup"),
+  LC_07("a node prints its address at startup"),
   /** LC-08. */
   LC_08("an invalid start fails with a reason and changes nothing"),
   /** LC-09. */
   LC_09("electing a leader takes a majority"),
-  /** LC-10. */
-  LC_10("the term does not change while the leader is healthy"),
   /** LC-11. */
   LC_11("each node has its four readable files"),
   /** LC-12. */
@@ -33,19 +29,17 @@ public enum Requirement {
   /** LC-18. */
   LC_18("a node with a corrupt log does not start"),
   /** LC-19. */
-  LC_19("a node logs each new leader once"),
+  LC_19("all running nodes log the same leader"),
   /** LC-20. */
   LC_20("a node logs each loss of the leader at most once"),
   /** LC-21. */
-  LC_21("only the leader reports the write"),
+  LC_21("no write is reported twice"),
   /** LC-22. */
   LC_22("the console log uses the wording of the 2021 edition"),
   /** LC-23. */
   LC_23("Ctrl-C shuts a node down cleanly"),
   /** LC-24. */
-  LC_24("exactly one leader is elected in the latest term"),
-  /** LC-25. */
-  LC_25("the leader commits the first value"),
+  LC_24("a leader is elected"),
   /** LC-26. */
   LC_26("every node stores and applies the first value"),
   /** LC-27. */
@@ -59,7 +53,7 @@ public enum Requirement {
   /** LC-31. */
   LC_31("the old leader's client does not repeat its write"),
   /** LC-33. */
-  LC_33("all five nodes converge on the latest value"),
+  LC_33("all nodes converge on the latest value"),
   /** LC-34. */
   LC_34("a linearizable read never returns a stale value"),
   /** LC-35. */

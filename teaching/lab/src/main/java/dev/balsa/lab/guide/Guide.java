@@ -3,7 +3,7 @@ package dev.balsa.lab.guide;
 /** The texts of the guided run. Each step fits on an 80 by 24 terminal together with the nodes. */
 final class Guide {
   /**
-   * One screen. Its texts may contain the placeholders of {@link Leaders#fill}.
+   * One screen. Its texts may contain the placeholders of {@link Findings#fill}.
    *
    * @param explanation what has just happened, and why
    * @param prompt what the student does next
@@ -12,18 +12,18 @@ final class Guide {
   record Step(String title, String explanation, String prompt, String during) {}
 
   /**
-   * The outcome of the latest election.
+   * What happened in the latest step. The texts state nothing else about a particular run, because
+   * an election can happen at any time.
    *
+   * @param text what grading found, in sentences
    * @param old the leader that was stopped, or 0 before step 2b
    */
-  record Leaders(long current, long term, long old) {
-    static final Leaders NONE = new Leaders(0, 0, 0);
+  record Findings(String text, long old) {
+    static final Findings NONE = new Findings("", 0);
 
-    /** Replaces the placeholders $leader, $term and $old. */
-    String fill(String text) {
-      return text.replace("$leader", Long.toString(current))
-          .replace("$term", Long.toString(term))
-          .replace("$old", Long.toString(old));
+    /** Replaces the placeholders $findings and $old. */
+    String fill(String template) {
+      return template.replace("$old", Long.toString(old)).replace("$findings", text);
     }
   }
 
@@ -58,18 +58,18 @@ final class Guide {
   static final Step ELECTED =
       new Step(
           "Step 2a: leader election",
-          "Node $leader is the leader. When its election timeout expired, it became a candidate in"
-              + " term $term, voted for itself, and sent RequestVote to the others. One more vote"
-              + " gave it a majority. Timeouts are random so that candidates rarely split the"
-              + " votes. The leader now sends regular heartbeats, which reset the followers'"
-              + " election timers. (A failed election also uses up a term.)",
+          "$findings When its election timeout expired, it became a candidate, voted for itself,"
+              + " and sent RequestVote to the others. One more vote gave it a majority. Timeouts"
+              + " are random so that candidates rarely split the votes. A leader's heartbeats reset"
+              + " the followers' election timers; if they are late, another election follows. (A"
+              + " failed election also uses up a term.)",
           "Press Space to see how the value was written.",
           "");
 
   static final Step REPLICATED =
       new Step(
           "Step 2a: log replication",
-          "Node $leader appended the client's command to its log and sent it to the followers in"
+          "The leader appended the client's command to its log and sent it to the followers in"
               + " AppendEntries. Once a majority had stored the entry, it was committed, and each"
               + " node applied it to its state machine. Press f to see the files. (The indexes"
               + " also count internal entries that .log omits, such as the no-op with which a"
@@ -77,28 +77,25 @@ final class Guide {
           "Press Space to stop the leader with Ctrl-C.",
           "The heartbeats stop. When a follower's election timeout expires, it logs 'Leader is"
               + " now: None' and tries to get elected in a higher term. After a pause, the new"
-              + " leader writes the second value ...");
+              + " leader writes the second value, unless an earlier leader already has ...");
 
   static final Step LOST =
       new Step(
           "Step 2b: a new leader",
-          "Without heartbeats from node $old, node $leader timed out and won the election for term"
-              + " $term. The first value survived: a majority had stored it, and no node votes for"
-              + " a candidate whose log is less up-to-date than its own. Two of three nodes are"
-              + " still a majority, so they also committed the second value. Node $old has only"
-              + " the first one on its disk.",
+          "$findings Two of three nodes are still a majority. No committed entry was lost: a"
+              + " majority had stored it, and no node votes for a candidate whose log is less"
+              + " up-to-date than its own.",
           "Press Space to restart node $old.",
           "Node $old reads its term, vote and log from disk and starts as a follower. Watch its"
-              + " term and its value change when it hears from node $leader ...");
+              + " term change when it hears from the leader ...");
 
   static final Step RETURNED =
       new Step(
           "Step 2c: the old leader catches up",
-          "Node $old restarted as a follower, as every node does. AppendEntries from node $leader"
-              + " carried a higher term, so node $old adopted term $term. The leader found the"
-              + " last entry that their logs shared and sent everything after it, and node $old"
-              + " applied the second value. No election was needed. Press f to check that all"
-              + " three logs and state machines are now identical.",
+          "$findings AppendEntries carried a higher term, which node $old adopted. The leader"
+              + " found the last entry that their logs shared and sent everything after it."
+              + " Rejoining does not require an election. Press f to compare the three logs and"
+              + " state machines.",
           "The exercise is complete. Press Space to experiment, or q to quit.",
           "");
 

@@ -1,6 +1,5 @@
 package dev.balsa.lab.guide;
 
-import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.check.Requirement;
 import dev.balsa.lab.process.BusyException;
 import dev.balsa.lab.screen.ClusterScreen;
@@ -41,7 +40,7 @@ public final class GuidedRun {
   private int position;
   private @Nullable Thread worker;
   private volatile @Nullable String failure;
-  private volatile Guide.Leaders leaders = Guide.Leaders.NONE;
+  private volatile Guide.Findings findings = Guide.Findings.NONE;
   private int earlierFailures;
 
   private GuidedRun(LabCluster labCluster, Report report, PageOpener page) {
@@ -57,19 +56,21 @@ public final class GuidedRun {
                 Guide.ALONE,
                 () -> {
                   starts.majority();
-                  three.firstValue();
-                  NodeView leader = labCluster.leader();
-                  leaders = new Guide.Leaders(leader.node(), leader.term(), 0);
+                  findings = new Guide.Findings(three.firstValue(), 0);
                 }),
             new Scene(Guide.ELECTED, () -> {}),
             new Scene(
                 Guide.REPLICATED,
                 () -> {
-                  long old = three.loseLeader(ThreeNodes.StopMode.CTRL_C);
-                  NodeView leader = labCluster.leader();
-                  leaders = new Guide.Leaders(leader.node(), leader.term(), old);
+                  ThreeNodes.Failover failover = three.loseLeader(ThreeNodes.StopMode.CTRL_C);
+                  findings = new Guide.Findings(failover.findings(), failover.old());
                 }),
-            new Scene(Guide.LOST, () -> three.restartOldLeader(leaders.old())),
+            new Scene(
+                Guide.LOST,
+                () -> {
+                  long old = findings.old();
+                  findings = new Guide.Findings(three.restartOldLeader(old), old);
+                }),
             new Scene(Guide.RETURNED, () -> {}),
             new Scene(Guide.FREE, () -> {}));
   }
@@ -77,10 +78,11 @@ public final class GuidedRun {
   /**
    * Runs the steps until the user quits, and then stops all nodes.
    *
-   * @return whether all checks that ran passed
+   * @return whether all steps that ran passed
    */
   public static boolean run(RunPlan plan, Report report) throws IOException, BusyException {
     Directory.clear(plan.layout("", 3));
+    boolean stuck;
     try (LabCluster labCluster = LabCluster.create(plan, plan.layout("", 3), List.of());
         PageOpener page = new PageOpener(labCluster);
         Terminal terminal = Terminal.open();
@@ -91,10 +93,11 @@ public final class GuidedRun {
         run.press(key, controls);
         terminal.show(run.areas(pictures, controls));
       }
+      stuck = run.failure != null;
       run.stop();
     }
     report.unmet().stream().distinct().map(GuidedRun::failure).forEach(System.out::println);
-    return report.failures() == 0;
+    return !stuck && report.failures() == 0;
   }
 
   private void press(char key, Controls controls) {
@@ -120,8 +123,9 @@ public final class GuidedRun {
   private void act(Action action) {
     try {
       action.act();
-    } catch (IOException failed) {
+    } catch (IOException | RuntimeException failed) {
       failure = "This step failed: " + failed.getMessage() + ". Press q, then run the lab again.";
+      report.print("FAIL " + failed.getMessage());
     } catch (InterruptedException leaving) {
       Thread.currentThread().interrupt();
     }
@@ -135,10 +139,10 @@ public final class GuidedRun {
     if (controls.showFiles()) {
       text.add(Guide.FILES);
     } else if (busy && !step.during().isEmpty()) {
-      text.add(leaders.fill(step.during()));
+      text.add(findings.fill(step.during()));
     } else {
-      text.add(leaders.fill(step.explanation()));
-      text.add(leaders.fill(step.prompt()));
+      text.add(findings.fill(step.explanation()));
+      text.add(findings.fill(step.prompt()));
     }
     report.unmet().stream()
         .skip(earlierFailures)

@@ -80,16 +80,15 @@ public final class AutoRun {
       new StartupChecks(labCluster, report).run();
       ThreeNodes three = new ThreeNodes(labCluster, report);
       three.firstValue();
-      three.quiet();
       report.section(
           "Step 2b: the leader stops (Ctrl-C)",
           "Without heartbeats, a follower's election timeout expires. The two remaining",
           "nodes are a majority, so they can elect a leader and commit entries.");
-      long old = three.loseLeader(ThreeNodes.StopMode.CTRL_C);
+      long old = three.loseLeader(ThreeNodes.StopMode.CTRL_C).old();
       report.section(
           "Step 2c: the old leader restarts",
           "Every node starts as a follower. The current leader sends it the entries",
-          "that it missed, and no election is needed.");
+          "that it missed, which does not require an election.");
       three.restartOldLeader(old);
       three.checkFileFormats();
     }

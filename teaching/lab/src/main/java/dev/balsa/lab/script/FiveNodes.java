@@ -4,13 +4,11 @@ import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.client.Staleness;
-import dev.balsa.faults.ChildProcess;
 import dev.balsa.faults.workload.Requests;
 import dev.balsa.lab.check.Fact;
 import dev.balsa.lab.check.FileFormats;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.NodeView;
-import dev.balsa.lab.check.Outcome;
 import dev.balsa.lab.check.Requirement;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,7 +21,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -40,11 +37,9 @@ final class FiveNodes {
   private static final String NEW = "HashCode";
   private static final String MINORITY = "written in the minority";
   private static final String MAJORITY = "written in the majority";
-  private static final int CUTS_MAX = 3;
-  private static final long CUT_MILLIS = 5_000;
+  private static final int CUTS_MAX = 10;
   private static final int READS = 1_000;
   private static final long RECONNECT_MILLIS = 20;
-  private static final long REQUEST_MILLIS = 5_000;
   private static final int CORRUPT = 5;
 
   private final LabCluster labCluster;
@@ -59,14 +54,12 @@ final class FiveNodes {
    * Writes a value while one node is down, and checks that the node never returns the old value.
    */
   void staleValue() throws IOException, InterruptedException {
-    report.check(Requirement.LC_24, labCluster.awaitLeader());
+    report.await(Requirement.LC_19, labCluster::oneLeader);
     NodeView leader = labCluster.leader();
     labCluster.put(leader.node(), VARIABLE, OLD);
     everyStateIs(OLD);
     long away = labCluster.aliveExcept(leader.node()).getFirst();
-    ChildProcess process = labCluster.cluster().process(away);
-    process.kill();
-    process.awaitExit(REQUEST_MILLIS);
+    labCluster.kill(away);
     labCluster.put(leader.node(), VARIABLE, NEW);
     labCluster.cluster().start(away);
     readAtReturn(away);
@@ -74,35 +67,24 @@ final class FiveNodes {
     report.check(new FileFormats.Parse(labCluster.files()));
   }
 
-  private void everyStateIs(String value) throws InterruptedException {
-    report.check(
-        Requirement.LC_33,
-        Poll.until(
-            LabCluster.TIMEOUT_MILLIS,
-            () -> {
-              for (NodeFiles each : labCluster.files()) {
-                if (!each.stateFields().equals(Map.of(VARIABLE, value))) {
-                  return Fact.equal(Requirement.LC_33, Map.of(VARIABLE, value), each.stateFields());
-                }
-              }
-              return new Fact(Requirement.LC_33, true, value, "all five show '" + value + "'");
-            }));
+  private void everyStateIs(String value) throws IOException, InterruptedException {
+    report.await(Requirement.LC_33, () -> labCluster.everyStateIs(VARIABLE, value));
   }
 
   /**
    * Reads from a node as soon as it responds. It may reject a read, but must not return the old
-   * value. The timeout restarts after each response, because the reads are slow on a busy machine.
+   * value. The timeout restarts after each successful read.
    */
   private void readAtReturn(long node) throws IOException, InterruptedException {
     EtcdClient client = labCluster.cluster().client(node);
-    Duration timeout = Duration.ofMillis(REQUEST_MILLIS);
+    Duration timeout = Duration.ofMillis(Poll.TIMEOUT_MILLIS);
     long lastResponse = System.nanoTime();
     int fresh = 0;
     int rejected = 0;
     int old = 0;
     EtcdClient.SerializableRead oldest = null;
-    while (fresh + rejected + old < READS
-        && System.nanoTime() - lastResponse < LabCluster.TIMEOUT_MILLIS * 1_000_000) {
+    while (fresh + old < READS
+        && System.nanoTime() - lastResponse < Poll.TIMEOUT_MILLIS * 1_000_000) {
       try {
         if (oldest == null) {
           oldest = client.serializableRange(Requests.get(VARIABLE), timeout);
@@ -115,26 +97,18 @@ final class FiveNodes {
         }
         lastResponse = System.nanoTime();
       } catch (ClientException e) {
-        if (e.responded()) {
-          rejected++;
-          lastResponse = System.nanoTime();
-        } else {
-          // Each attempt opens a connection, and a tight loop would starve the starting node.
-          Thread.sleep(RECONNECT_MILLIS);
-        }
+        rejected += e.responded() ? 1 : 0;
+        // A tight loop would starve the starting node.
+        Thread.sleep(RECONNECT_MILLIS);
       }
     }
     String found =
-        fresh
-            + " reads at the restarted node returned the new value, "
-            + old
-            + " the old one; "
-            + rejected
-            + " were rejected";
+        "reads at the restarted node: %d with the new value, %d with the old one, %d rejected"
+            .formatted(fresh, old, rejected);
     report.check(
         new Fact(
             Requirement.LC_34,
-            old == 0 && fresh > 0 && fresh + rejected == READS,
+            fresh == READS,
             READS + " responses, none with the old value",
             found));
     localRead(oldest);
@@ -155,7 +129,7 @@ final class FiveNodes {
             "the applied index, the lag and the age",
             age == null
                 ? "only the value"
-                : "'%s' at applied index %d, %d entries behind, age %d ms"
+                : "'%s' at applied index %d, lag %d, age %d ms"
                     .formatted(
                         Requests.value(local.response()).orElse(null),
                         age.appliedIndex(),
@@ -165,7 +139,7 @@ final class FiveNodes {
 
   /** An isolated leader with a pending client request. */
   private record IsolatedLeader(
-      long node, String value, CompletableFuture<Optional<ClientException>> reply, Outcome seen) {}
+      long node, String value, CompletableFuture<Optional<ClientException>> reply) {}
 
   /**
    * Isolates the leader with a pending write, and checks that the client receives an error and the
@@ -173,14 +147,11 @@ final class FiveNodes {
    */
   void minority() throws IOException, InterruptedException {
     IsolatedLeader cut = isolateLeader();
-    report.check(Requirement.LC_36, cut.seen());
     long old = cut.node();
+    report.print("     node " + old + " is isolated with an uncommitted entry");
     List<Long> others = labCluster.aliveExcept(old);
-    Poll.millisUntil(
-        "an election in the majority",
-        LabCluster.TIMEOUT_MILLIS,
-        () -> others.contains(leaderAmong(others)));
-    long leader = leaderAmong(others);
+    long leader =
+        Poll.value("an election in the majority", () -> labCluster.leaderAmong(others)).node();
     labCluster.put(leader, VARIABLE, MAJORITY);
     report.check(
         new Fact(
@@ -196,7 +167,8 @@ final class FiveNodes {
             failure.filter(ClientException::responded).isPresent(),
             "an error for the waiting client",
             "the waiting client received " + LabCluster.describe(failure)));
-    report.check(Requirement.LC_36, rolledBack(old, leader, cut.value()));
+    report.await(Requirement.LC_36, () -> rolledBack(old, leader, cut.value()));
+    everyStateIs(MAJORITY);
   }
 
   /**
@@ -204,66 +176,45 @@ final class FiveNodes {
    * before the write reaches it.
    */
   private IsolatedLeader isolateLeader() throws IOException, InterruptedException {
-    for (int attempt = 1; ; attempt++) {
-      IsolatedLeader cut = isolateLeader(MINORITY + (attempt == 1 ? "" : " " + attempt));
-      if (cut.seen().passed() || attempt == CUTS_MAX) {
-        return cut;
+    for (int attempt = 1; attempt <= CUTS_MAX; attempt++) {
+      String value = MINORITY + " " + attempt;
+      long old = labCluster.leader().node();
+      int printed = labCluster.errors(old).length();
+      labCluster.cluster().isolate(old);
+      // The node reads the command asynchronously, so an earlier write could reach a follower.
+      Poll.until(
+          "the partition of node " + old,
+          () -> labCluster.errors(old).indexOf(" is partitioned from ", printed) >= 0);
+      CompletableFuture<Optional<ClientException>> reply =
+          CompletableFuture.supplyAsync(() -> labCluster.tryPut(old, VARIABLE, value));
+      Poll.until(
+          "node " + old + " to append or reject a write",
+          () -> reply.isDone() || labCluster.files(old).log().contains(value));
+      if (labCluster.files(old).log().contains(value)) {
+        return new IsolatedLeader(old, value, reply);
       }
+      report.note("Node " + old + " did not append the write, so the step is repeated.");
       labCluster.cluster().healPartitions();
-      cut.reply().join();
-      labCluster.awaitLeader();
+      report.await(Requirement.LC_19, labCluster::oneLeader);
     }
+    throw new IOException("no isolated leader appended a write in " + CUTS_MAX + " attempts");
   }
 
-  private IsolatedLeader isolateLeader(String value) throws IOException, InterruptedException {
-    long old = labCluster.leader().node();
-    int printed = labCluster.errors(old).length();
-    labCluster.cluster().isolate(old);
-    // The node reads the command asynchronously, so an earlier write could still reach a follower.
-    Poll.millisUntil(
-        "node " + old + " is partitioned",
-        LabCluster.TIMEOUT_MILLIS,
-        () -> labCluster.errors(old).indexOf(" is partitioned from ", printed) >= 0);
-    CompletableFuture<Optional<ClientException>> waiting =
-        CompletableFuture.supplyAsync(
-            () -> labCluster.tryPut(old, VARIABLE, value, LabCluster.TIMEOUT_MILLIS));
-    Outcome seen =
-        Poll.until(
-            CUT_MILLIS,
-            () ->
-                new Fact(
-                    Requirement.LC_36,
-                    labCluster.files(old).log().contains(value),
-                    "the uncommitted entry in the log of node " + old,
-                    "node " + old + " is isolated with one uncommitted entry"));
-    return new IsolatedLeader(old, value, waiting, seen);
-  }
-
-  private Outcome rolledBack(long old, long leader, String value) throws InterruptedException {
-    return Poll.until(
-        LabCluster.TIMEOUT_MILLIS,
-        () -> {
-          NodeFiles one = labCluster.files(old);
-          NodeFiles other = labCluster.files(leader);
-          boolean same = one.log().equals(other.log()) && one.state().equals(other.state());
-          return new Fact(
-              Requirement.LC_36,
-              same && !one.log().contains(value),
-              other.log() + other.state(),
-              "the entry is gone from node "
-                  + old
-                  + ", whose log and state machine match those of node "
-                  + leader);
-        });
-  }
-
-  private long leaderAmong(List<Long> nodes) throws IOException {
-    for (long node : nodes) {
-      if (labCluster.view(node).isLeader()) {
-        return node;
-      }
-    }
-    return 0;
+  private Fact rolledBack(long old, long leader, String value) throws IOException {
+    NodeFiles one = labCluster.files(old);
+    NodeFiles other = labCluster.files(leader);
+    boolean good =
+        one.log().equals(other.log())
+            && one.state().equals(other.state())
+            && !one.log().contains(value);
+    return new Fact(
+        Requirement.LC_36,
+        good,
+        other.log() + other.state(),
+        good
+            ? "the entry is gone from node %d, whose log and state machine match those of node %d"
+                .formatted(old, leader)
+            : one.log() + one.state());
   }
 
   /**
@@ -275,22 +226,17 @@ final class FiveNodes {
     Path file = labCluster.layout().mirrors(node).state();
     Files.delete(file);
     String pid = Long.toString(labCluster.cluster().process(node).pid());
-    report.check(
+    report.await(
         Requirement.LC_17,
-        Poll.until(
-            LabCluster.TIMEOUT_MILLIS,
-            () -> {
-              List<String> lines = labCluster.files(node).consoleLines();
-              boolean reported =
-                  lines.stream()
-                      .anyMatch(line ->
-                          line.contains(file.getFileName().toString()) && line.contains(pid));
-              return new Fact(
-                  Requirement.LC_17,
-                  reported,
-                  "a line with " + file + " and " + pid,
-                  lines.getLast());
-            }));
+        () -> {
+          List<String> lines = labCluster.files(node).consoleLines();
+          boolean reported =
+              lines.stream()
+                  .anyMatch(
+                      line -> line.contains(file.getFileName().toString()) && line.contains(pid));
+          return new Fact(
+              Requirement.LC_17, reported, "a line with " + file + " and " + pid, lines.getLast());
+        });
     labCluster.put(labCluster.leader().node(), VARIABLE, NEW);
     everyStateIs(NEW);
   }
@@ -301,13 +247,11 @@ final class FiveNodes {
    */
   void corruptStore() throws IOException, InterruptedException {
     long node = labCluster.aliveExcept(labCluster.leader().node()).getFirst();
-    ChildProcess process = labCluster.cluster().process(node);
-    process.kill();
-    process.awaitExit(REQUEST_MILLIS);
+    labCluster.kill(node);
     Path segment = segment(labCluster.layout().store(node));
     int printed = labCluster.errors(node).length();
     flip(segment);
-    int code = labCluster.spawn(node).awaitExit(LabCluster.TIMEOUT_MILLIS);
+    int code = labCluster.spawn(node).awaitExit();
     String output = labCluster.errors(node).substring(printed).lines().findFirst().orElse("");
     flip(segment);
     report.check(

@@ -6,10 +6,11 @@ import dev.balsa.faults.ChildProcess;
 import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.workload.Requests;
+import dev.balsa.lab.check.Fact;
 import dev.balsa.lab.check.Leadership;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.NodeView;
-import dev.balsa.lab.check.Outcome;
+import dev.balsa.lab.check.Requirement;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.page.LabActions;
 import dev.balsa.lab.page.Observation;
@@ -17,12 +18,16 @@ import dev.balsa.lab.page.PageServer;
 import dev.balsa.lab.page.Recording;
 import dev.balsa.lab.process.BusyException;
 import dev.balsa.lab.process.LabNodes;
+import dev.balsa.lab.submission.Inspection;
+import dev.balsa.lab.submission.Student;
+import dev.balsa.lab.transcript.Assignment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -31,11 +36,7 @@ import java.util.stream.Stream;
  * thread-safe.
  */
 public final class LabCluster implements AutoCloseable {
-  /** The timeout for operations that have no tighter limit. */
-  public static final long TIMEOUT_MILLIS = 20_000;
-
-  /** The timeout for starting a node, which allows for a busy machine. */
-  private static final long START_MILLIS = 60_000;
+  private static final Duration TIMEOUT = Duration.ofMillis(Poll.TIMEOUT_MILLIS);
 
   private final RunPlan plan;
   private final Layout layout;
@@ -94,7 +95,7 @@ public final class LabCluster implements AutoCloseable {
    * @throws IOException if the node does not respond
    */
   public NodeView view(long node) throws IOException {
-    return NodeView.request(cluster.client(node), node, Duration.ofMillis(TIMEOUT_MILLIS));
+    return NodeView.request(cluster.client(node), node, TIMEOUT);
   }
 
   /**
@@ -102,11 +103,9 @@ public final class LabCluster implements AutoCloseable {
    *
    * @return the failure, or empty if the write succeeded
    */
-  public Optional<ClientException> tryPut(long node, String key, String value, long timeoutMillis) {
+  public Optional<ClientException> tryPut(long node, String key, String value) {
     try {
-      cluster
-          .client(node)
-          .call(Rpc.PUT, Requests.put(key, value), Duration.ofMillis(timeoutMillis));
+      cluster.client(node).call(Rpc.PUT, Requests.put(key, value), TIMEOUT);
       return Optional.empty();
     } catch (ClientException e) {
       return Optional.of(e);
@@ -114,15 +113,17 @@ public final class LabCluster implements AutoCloseable {
   }
 
   /**
-   * Sends a put to one node, without retrying.
+   * Sends a put to one node until it is acknowledged, because any election can interrupt a write.
    *
-   * @throws IOException if the write fails
+   * @throws IOException if no attempt succeeds in time
    */
-  public void put(long node, String key, String value) throws IOException {
-    Optional<ClientException> failure = tryPut(node, key, value, TIMEOUT_MILLIS);
-    if (failure.isPresent()) {
-      throw new IOException("writing " + key + " at node " + node + ": " + describe(failure));
-    }
+  public void put(long node, String key, String value) throws IOException, InterruptedException {
+    Poll.value(
+        "node " + node + " to write " + key,
+        () -> {
+          Optional<ClientException> failure = tryPut(node, key, value);
+          return Poll.require(failure.isEmpty(), describe(failure));
+        });
   }
 
   /** Describes what a client received for {@link #tryPut}. */
@@ -148,10 +149,10 @@ public final class LabCluster implements AutoCloseable {
     return NodeFiles.read(layout(), nodes);
   }
 
-  /** Returns the status of the running nodes. */
-  public List<NodeView> views() throws IOException {
+  /** Returns the status of the given nodes. */
+  List<NodeView> views(List<Long> nodes) throws IOException {
     List<NodeView> views = new ArrayList<>();
-    for (long node : cluster.aliveIds()) {
+    for (long node : nodes) {
       views.add(view(node));
     }
     return views;
@@ -160,12 +161,7 @@ public final class LabCluster implements AutoCloseable {
   /** Returns a check that all running nodes currently agree on one leader. */
   public Leadership.OneLeader oneLeader() throws IOException {
     List<Long> alive = cluster.aliveIds();
-    return new Leadership.OneLeader(views(), files(alive), layout()::address);
-  }
-
-  /** Waits until all running nodes agree on a leader. */
-  public Outcome awaitLeader() throws InterruptedException {
-    return Poll.until(TIMEOUT_MILLIS, this::oneLeader);
+    return new Leadership.OneLeader(views(alive), files(alive), layout()::address);
   }
 
   /**
@@ -174,29 +170,43 @@ public final class LabCluster implements AutoCloseable {
    * @throws IOException if no leader is elected in time
    */
   public NodeView leader() throws IOException, InterruptedException {
-    NodeView[] found = new NodeView[1];
-    Poll.millisUntil(
-        "the election of a leader",
-        TIMEOUT_MILLIS,
-        () -> {
-          found[0] = leaderNow();
-          return true;
-        });
-    return found[0];
+    return Poll.value("the election of a leader", () -> leaderAmong(cluster.aliveIds()));
   }
 
   /**
-   * Returns the current leader among the running nodes.
+   * Returns the leader of the highest term among the given nodes.
    *
    * @throws IOException if there is none
    */
-  public NodeView leaderNow() throws IOException {
-    List<NodeView> views = views();
+  NodeView leaderAmong(List<Long> nodes) throws IOException {
+    List<NodeView> views = views(nodes);
     long highest = views.stream().mapToLong(NodeView::term).max().orElse(0);
     return views.stream()
         .filter(view -> view.isLeader() && view.term() == highest)
         .findFirst()
         .orElseThrow(() -> new IOException("there is no leader: " + views));
+  }
+
+  /** Returns a check that every node's state machine has exactly the given key and value. */
+  Fact everyStateIs(String key, String value) throws IOException {
+    return Fact.equal(
+        Requirement.LC_33,
+        List.of(Map.of(key, value)),
+        files().stream().map(NodeFiles::stateFields).distinct().toList());
+  }
+
+  /** Applies the checks of grading to the nodes' transcripts so far. */
+  Inspection inspect() throws IOException {
+    String srn = Student.of(layout.directory()).srn();
+    return Inspection.ofNodes(
+        layout.directory(), new Assignment(srn, plan.variable(), plan.first(), plan.second()));
+  }
+
+  /** Kills a node and waits until it has exited. */
+  void kill(long node) throws IOException, InterruptedException {
+    ChildProcess process = cluster.process(node);
+    process.kill();
+    process.awaitExit();
   }
 
   /** Returns the running nodes except the given one. */
@@ -226,9 +236,8 @@ public final class LabCluster implements AutoCloseable {
 
   /** Waits until a node responds. */
   public void awaitResponse(long node) throws IOException, InterruptedException {
-    Poll.millisUntil(
+    Poll.until(
         "the start of node " + node,
-        START_MILLIS,
         () -> {
           if (!cluster.isAlive(node)) {
             throw new DeadNodeException(node, errors(node));

@@ -80,30 +80,45 @@ final class LogRepairScenario {
     }
   }
 
-  /** Starts both nodes and checks that the leader repairs the follower's log. */
-  void run(boolean oneStep) throws IOException, InterruptedException {
+  /**
+   * Starts both nodes and checks that the leader repairs the follower's log.
+   *
+   * @param pauseMillis the leader's pause after each step
+   */
+  void run(boolean oneStep, long pauseMillis) throws IOException, InterruptedException {
     report.print("     index      1  2  3  4  5  6  7  8  9 10");
     report.print("     node 1   " + row(LEADER_TERMS) + "   the leader's entries, by term");
     report.print("     node 3   " + row(FOLLOWER_TERMS) + "   follower (f) in Figure 7");
     labCluster.startAndAwait(FOLLOWER);
+    Poll.until("the .log of node " + FOLLOWER, () -> !labCluster.files(FOLLOWER).log().isEmpty());
     NodeFiles before = labCluster.files(FOLLOWER);
     report.check(
         new Fact(
             Requirement.LC_37,
             lines(before, LOST) == CONFLICTING && before.stateFields().isEmpty(),
             CONFLICTING + " lines with '" + LOST + "' in the .log and none in the .state_machine",
-            "on its own, node 3 has "
-                + lines(before, LOST)
-                + " uncommitted entries in its .log and has applied nothing"));
+            "alone, node 3 has %d uncommitted entries in its .log and the state %s"
+                .formatted(lines(before, LOST), before.stateFields())));
     labCluster.startAndAwait(LEADER);
-    report.check(Requirement.LC_37, equalLogs());
+    report.await(Requirement.LC_37, pauseMillis * CONFLICTING, this::equalLogs);
+    report.await(Requirement.LC_38, () -> committed(before));
+    // Each new leader starts its search at the end of its log, and adds a no-op entry to that log.
+    long terms = labCluster.leader().term() - LEADER_TERMS.getLast();
+    if (terms == 1) {
+      Poll.until(
+          "node " + LEADER + " to log the end of the repair",
+          () -> labCluster.files(LEADER).console().contains(Narrator.MATCHES));
+    }
     List<String> logged = repairLines();
     logged.forEach(line -> report.print("     node 1: " + line));
     labCluster.files(FOLLOWER).consoleLines().stream()
         .filter(line -> line.contains(Narrator.CONFLICT))
         .forEach(line -> report.print("     node 3: " + line));
-    probes(logged, oneStep);
-    committed(before);
+    if (terms == 1) {
+      probes(logged, oneStep);
+    } else {
+      report.note("The repair spanned " + terms + " terms, so its probes are not counted.");
+    }
   }
 
   private static String row(List<Long> terms) {
@@ -114,33 +129,22 @@ final class LogRepairScenario {
     return files.logLines().stream().filter(line -> line.command().containsValue(value)).count();
   }
 
-  private Outcome equalLogs() throws InterruptedException {
-    return Poll.until(
-        LabCluster.TIMEOUT_MILLIS,
-        () -> {
-          NodeFiles leader = labCluster.files(LEADER);
-          NodeFiles follower = labCluster.files(FOLLOWER);
-          boolean equal =
-              leader.log().equals(follower.log())
-                  && lines(leader, KEPT) == LEADER_TERMS.size()
-                  && leader.state().equals(follower.state())
-                  && leader.stateFields().size() == LEADER_TERMS.size();
-          return new Fact(
-              Requirement.LC_37,
-              equal,
-              "equal logs with " + LEADER_TERMS.size() + " lines and equal states",
-              "node 3's .log and .state_machine match node 1's; its seven conflicting entries are gone");
-        });
+  private Outcome equalLogs() throws IOException {
+    NodeFiles leader = labCluster.files(LEADER);
+    NodeFiles follower = labCluster.files(FOLLOWER);
+    boolean equal =
+        leader.log().equals(follower.log())
+            && lines(leader, KEPT) == LEADER_TERMS.size()
+            && leader.state().equals(follower.state())
+            && leader.stateFields().size() == LEADER_TERMS.size();
+    return equal
+        ? Outcome.pass(
+            "node 3's .log and .state_machine match node 1's; its seven conflicting entries are gone")
+        : Outcome.fail(leader.log() + leader.state(), follower.log() + follower.state());
   }
 
   /** Returns the leader's console lines about the repair. */
-  private List<String> repairLines() throws IOException, InterruptedException {
-    Poll.millisUntil(
-        "log repair by node " + LEADER,
-        LabCluster.TIMEOUT_MILLIS,
-        () ->
-            labCluster.files(LEADER).consoleLines().stream()
-                .anyMatch(line -> line.contains(Narrator.MATCHES)));
+  private List<String> repairLines() throws IOException {
     return labCluster.files(LEADER).consoleLines().stream()
         .filter(line -> line.contains(Narrator.STEP) || line.contains(Narrator.MATCHES))
         .toList();
@@ -165,7 +169,7 @@ final class LogRepairScenario {
                 : CONFLICTING_TERMS + " conflicting terms took " + probes + " probes"));
   }
 
-  private void committed(NodeFiles before) throws IOException {
+  private Fact committed(NodeFiles before) throws IOException {
     NodeFiles after = labCluster.files(FOLLOWER);
     boolean untouched =
         after
@@ -177,11 +181,9 @@ final class LogRepairScenario {
     boolean logged =
         after.consoleLines().stream()
             .anyMatch(line -> line.startsWith("Entries " + (COMMON + 1)) && line.contains("10"));
-    report.check(
-        new Fact(
-            Requirement.LC_38,
-            untouched && logged,
-            "entries 1 to 3 unchanged, and entries 4 to 10 replaced",
-            "entries 1 to 3 are unchanged, and 4 to 10 were replaced"));
+    String expected = "entries 1 to 3 are unchanged, and 4 to 10 were replaced";
+    boolean good = untouched && logged;
+    return new Fact(
+        Requirement.LC_38, good, expected, good ? expected : after.log() + after.console());
   }
 }

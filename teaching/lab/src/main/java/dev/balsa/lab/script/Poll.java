@@ -1,14 +1,15 @@
 package dev.balsa.lab.script;
 
-import dev.balsa.lab.check.Criterion;
-import dev.balsa.lab.check.Outcome;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Polls until a condition holds or a timeout elapses. */
 public final class Poll {
-  private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(15);
+  /** The bound on every wait. It only ends a run that is stuck, and is not a measure of speed. */
+  static final long TIMEOUT_MILLIS = 60_000;
+
+  private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private Poll() {}
 
@@ -19,57 +20,48 @@ public final class Poll {
   }
 
   /**
-   * Waits until a check passes or the timeout elapses.
+   * Waits until a probe returns a value, and returns it.
    *
-   * @return the last outcome
+   * @param what the awaited event, as a noun phrase
+   * @throws IOException if the timeout elapses
    */
-  public static Outcome until(long timeoutMillis, Probe<? extends Criterion> probe)
-      throws InterruptedException {
+  static <T> T value(String what, Probe<T> probe) throws IOException, InterruptedException {
+    return value(what, 0, probe);
+  }
+
+  /** Like {@link #value(String, Probe)}, for an event that follows a deliberate pause. */
+  static <T> T value(String what, long pauseMillis, Probe<T> probe)
+      throws IOException, InterruptedException {
+    long timeoutMillis = pauseMillis + TIMEOUT_MILLIS;
     long begun = System.nanoTime();
-    long end = begun + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     while (true) {
-      Outcome outcome;
       try {
-        outcome = probe.now().evaluate();
+        return probe.now();
+      } catch (LabCluster.DeadNodeException neverWill) {
+        throw neverWill;
       } catch (IOException | IllegalArgumentException notYet) {
-        outcome = Outcome.fail("a response", notYet);
-      }
-      if (outcome.passed()) {
-        return outcome;
-      }
-      if (System.nanoTime() >= end) {
-        return outcome.with(" after " + timeoutMillis + " ms");
+        if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun) >= timeoutMillis) {
+          throw new IOException(
+              "waited %d s for %s (%s)".formatted(timeoutMillis / 1_000, what, notYet.getMessage()),
+              notYet);
+        }
       }
       pause(STEP_NANOS);
     }
   }
 
-  /**
-   * Waits until a condition holds.
-   *
-   * @return the elapsed time in milliseconds
-   * @throws IOException if the timeout elapses
-   */
-  public static long millisUntil(String what, long timeoutMillis, Probe<Boolean> condition)
+  /** Waits until a condition holds, with the timeout of {@link #value(String, Probe)}. */
+  static void until(String what, Probe<Boolean> condition)
       throws IOException, InterruptedException {
-    long begun = System.nanoTime();
-    long end = begun + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-    IOException cause = null;
-    while (true) {
-      try {
-        if (condition.now()) {
-          return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
-        }
-      } catch (LabCluster.DeadNodeException neverWill) {
-        throw neverWill;
-      } catch (IOException notYet) {
-        cause = notYet;
-      }
-      if (System.nanoTime() >= end) {
-        throw new IOException(what + " did not happen within " + timeoutMillis + " ms", cause);
-      }
-      pause(STEP_NANOS);
+    value(what, () -> require(condition.now(), "it has not happened"));
+  }
+
+  /** Makes a probe try again, for the given reason, unless the condition holds. */
+  static boolean require(boolean condition, String reason) throws IOException {
+    if (!condition) {
+      throw new IOException(reason);
     }
+    return true;
   }
 
   /** Sleeps for an observation period. The caller compares the state before and after it. */

@@ -41,7 +41,7 @@ public final class Repair {
         "After each rejection, the leader decrements nextIndex and retries.");
     List<String> options = List.of("--no-demo", "--one-step", Double.toString(stepSeconds));
     try (LabCluster labCluster = built(plan, DIRECTORY_ONE_STEP, options)) {
-      new LogRepairScenario(labCluster, report).run(true);
+      new LogRepairScenario(labCluster, report).run(true, Math.round(stepSeconds * 1_000));
     }
   }
 
@@ -53,7 +53,7 @@ public final class Repair {
         "A rejection now carries a hint, so the leader skips the conflicting terms.",
         "Later it compacts its log, and followers that lag need a snapshot.");
     try (LabCluster labCluster = built(plan, DIRECTORY_HINTS, SnapshotScenario.OPTIONS)) {
-      new LogRepairScenario(labCluster, report).run(false);
+      new LogRepairScenario(labCluster, report).run(false, 0);
       SnapshotScenario path = new SnapshotScenario(labCluster, report);
       path.emptyDisk(EMPTY);
       path.laggingNode(labCluster.aliveExcept(labCluster.leader().node()).getLast());

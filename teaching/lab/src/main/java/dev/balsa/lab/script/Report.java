@@ -23,6 +23,9 @@ import java.util.Locale;
 public final class Report implements AutoCloseable {
   private static final int LINE_CHARACTERS_MAX = 2_000;
 
+  /** A wait that exceeds this time, not counting deliberate pauses, is mentioned in a note. */
+  private static final long SLOW_MILLIS = 3_000;
+
   private final PrintStream out;
   private final PrintWriter transcript;
   private final long begunNanos = System.nanoTime();
@@ -64,9 +67,40 @@ public final class Report implements AutoCloseable {
     transcript.println(text);
   }
 
-  /** Writes a line to the transcript only. */
-  public synchronized void note(String text) {
-    transcript.println(text);
+  /** Prints a remark about the run that is not a failure, such as an additional election. */
+  public void note(String text) {
+    print("note " + text);
+  }
+
+  /**
+   * Waits until a check passes, and prints its outcome.
+   *
+   * @throws IOException if it does not pass within the timeout of {@link Poll}
+   */
+  void await(Requirement requirement, Poll.Probe<? extends Criterion> probe)
+      throws IOException, InterruptedException {
+    await(requirement, 0, () -> probe.now().evaluate());
+  }
+
+  /** Waits for an outcome that follows a deliberate pause, prints it, and returns its text. */
+  String await(Requirement requirement, long pauseMillis, Poll.Probe<Outcome> probe)
+      throws IOException, InterruptedException {
+    long begun = System.nanoTime();
+    Outcome outcome =
+        Poll.value(
+            "the check '" + requirement.title() + "'",
+            pauseMillis,
+            () -> {
+              Outcome latest = probe.now();
+              Poll.require(latest.passed(), latest.text());
+              return latest;
+            });
+    check(requirement, outcome);
+    long millis = (System.nanoTime() - begun) / 1_000_000;
+    if (millis > pauseMillis + SLOW_MILLIS) {
+      note("That took " + millis / 1_000 + " s, which is slower than usual but correct.");
+    }
+    return outcome.text();
   }
 
   /** Evaluates a check and prints its outcome. */

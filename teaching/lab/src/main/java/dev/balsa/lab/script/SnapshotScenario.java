@@ -1,9 +1,9 @@
 package dev.balsa.lab.script;
 
-import dev.balsa.faults.ChildProcess;
 import dev.balsa.lab.check.Fact;
 import dev.balsa.lab.check.FileFormats;
 import dev.balsa.lab.check.NodeFiles;
+import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.check.Outcome;
 import dev.balsa.lab.check.Requirement;
 import dev.balsa.lab.lesson.Narrator;
@@ -22,7 +22,6 @@ final class SnapshotScenario {
   private static final int WRITES = 40;
   private static final int KEYS = 10;
   private static final int VALUE_CHARACTERS = 200;
-  private static final long REQUEST_MILLIS = 5_000;
 
   private final LabCluster labCluster;
   private final Report report;
@@ -41,84 +40,62 @@ final class SnapshotScenario {
 
   /** Stops a node until the others have compacted past the end of its log, and then restarts it. */
   void laggingNode(long node) throws IOException, InterruptedException {
-    ChildProcess process = labCluster.cluster().process(node);
-    process.kill();
-    process.awaitExit(REQUEST_MILLIS);
+    labCluster.kill(node);
     forceCompaction("away");
     labCluster.startAndAwait(node);
     caughtUp(node, "which was down");
     report.check(new FileFormats.Parse(labCluster.files(labCluster.cluster().aliveIds())));
   }
 
-  /** Writes enough data to make the leader compact its log. */
+  /** Writes until every running node, as a possible leader, has discarded its current entries. */
   private void forceCompaction(String value) throws IOException, InterruptedException {
-    long leader = labCluster.leader().node();
-    long before = compactions(leader);
+    NodeView leader = labCluster.leader();
     for (int i = 0; i < WRITES; i++) {
       String text = value + " " + i + " " + "x".repeat(VALUE_CHARACTERS);
-      labCluster.put(leader, "key" + i % KEYS, text);
+      labCluster.put(leader.node(), "key" + i % KEYS, text);
     }
-    report.check(
-        Requirement.LC_39,
-        Poll.until(
-            LabCluster.TIMEOUT_MILLIS,
-            () -> {
-              List<String> logged = lines(labCluster.files(leader), Narrator.COMPACTED);
-              return new Fact(
-                  Requirement.LC_39,
-                  logged.size() > before,
-                  "node " + leader + " to report a log compaction",
-                  logged.isEmpty() ? "" : "node " + leader + ": " + logged.getLast());
-            }));
+    for (long node : labCluster.cluster().aliveIds()) {
+      report.await(
+          Requirement.LC_39,
+          () -> {
+            String line = lastLine(node, Narrator.COMPACTED);
+            return new Fact(
+                Requirement.LC_39,
+                Long.parseLong(line.replaceAll("\\D", "")) > leader.lastIndex(),
+                "a compaction beyond index " + leader.lastIndex(),
+                "node " + node + ": " + line);
+          });
+    }
   }
 
-  private long compactions(long node) throws IOException {
-    return lines(labCluster.files(node), Narrator.COMPACTED).size();
-  }
-
-  private static List<String> lines(NodeFiles files, String text) {
-    return files.consoleLines().stream().filter(line -> line.contains(text)).toList();
+  private String lastLine(long node, String text) throws IOException {
+    return labCluster.files(node).consoleLines().reversed().stream()
+        .filter(line -> line.contains(text))
+        .findFirst()
+        .orElseThrow(() -> new IOException("node " + node + " has not logged '" + text + "'"));
   }
 
   private void caughtUp(long node, String what) throws IOException, InterruptedException {
-    report.check(Requirement.LC_39, equalStates(node, what));
-    report.check(
+    report.await(Requirement.LC_39, 0, () -> equalStates(node, what));
+    String sends = Narrator.SENDS + labCluster.layout().address(node);
+    Poll.until(
+        "a leader to log '" + sends + "'",
+        () -> labCluster.files().stream().anyMatch(each -> each.console().contains(sends)));
+    report.await(
         Requirement.LC_39,
-        Poll.until(
-            LabCluster.TIMEOUT_MILLIS,
-            () -> {
-              long leader = labCluster.leaderNow().node();
-              List<String> sent =
-                  lines(
-                      labCluster.files(leader), Narrator.SENDS + labCluster.layout().address(node));
-              List<String> came = lines(labCluster.files(node), Narrator.INSTALLED);
-              return new Fact(
-                  Requirement.LC_39,
-                  !sent.isEmpty() && !came.isEmpty(),
-                  "console lines from both the sender and the receiver, not " + sent + came,
-                  came.isEmpty() ? "" : "node " + node + ": " + came.getLast());
-            }));
+        0,
+        () -> Outcome.pass("node " + node + ": " + lastLine(node, Narrator.INSTALLED)));
   }
 
-  private Outcome equalStates(long node, String what) throws InterruptedException {
-    return Poll.until(
-        LabCluster.TIMEOUT_MILLIS,
-        () -> {
-          NodeFiles leader = labCluster.files(labCluster.leaderNow().node());
-          NodeFiles other = labCluster.files(node);
-          return new Fact(
-              Requirement.LC_39,
-              !other.stateFields().isEmpty() && leader.state().equals(other.state()),
-              leader.state(),
-              "node "
-                  + node
-                  + ", "
-                  + what
-                  + ", has all "
-                  + other.stateFields().size()
-                  + " keys and "
-                  + other.logLines().size()
-                  + " commands in its log");
-        });
+  private Outcome equalStates(long node, String what) throws IOException {
+    NodeFiles own = labCluster.files(node);
+    for (NodeFiles other : labCluster.files(labCluster.aliveExcept(node))) {
+      if (own.stateFields().isEmpty() || !own.state().equals(other.state())) {
+        return Outcome.fail(other.state(), own.state());
+      }
+    }
+    return Outcome.pass(
+        "node %d, %s, has all %d keys; commands in its log: %d"
+            .formatted(node, what, own.stateFields().size(), own.logLines().size()));
   }
 }

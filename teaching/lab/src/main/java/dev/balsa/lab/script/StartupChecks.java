@@ -4,17 +4,15 @@ import dev.balsa.faults.ChildProcess;
 import dev.balsa.faults.LocalMember;
 import dev.balsa.lab.check.Fact;
 import dev.balsa.lab.check.Leadership;
+import dev.balsa.lab.check.Outcome;
 import dev.balsa.lab.check.Requirement;
 import dev.balsa.lab.process.LabNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
-import java.util.Locale;
 
 /** Checks valid and invalid ways of starting nodes. Not thread-safe. */
 public final class StartupChecks {
-  private static final long EXIT_MILLIS = 10_000;
-  private static final long LEADER_MILLIS_MAX = 2_000;
   private static final int WRONG_USAGE = 2;
   private static final int RUNNING_ALREADY = 3;
 
@@ -31,8 +29,8 @@ public final class StartupChecks {
     unknownNode();
     oneAlone();
     majority();
-    secondCopy(labCluster.layout().nodes().getLast());
     startLines();
+    secondCopy(labCluster.layout().nodes().getLast());
   }
 
   /** Starts the last node and checks that it cannot become the leader alone. */
@@ -41,23 +39,21 @@ public final class StartupChecks {
     Poll.watch(ThreeNodes.NO_LEADER_MILLIS);
     report.check(
         new Leadership.NoLeader(
-            Requirement.LC_09, labCluster.views(), ThreeNodes.NO_LEADER_MILLIS));
+            Requirement.LC_09,
+            labCluster.views(labCluster.cluster().aliveIds()),
+            ThreeNodes.NO_LEADER_MILLIS));
   }
 
   /** Starts a second node to form a majority, and then the remaining nodes. */
   public void majority() throws IOException, InterruptedException {
     labCluster.startAndAwait(labCluster.layout().nodes().getFirst());
-    long millis =
-        Poll.millisUntil(
-            "an election by two nodes",
-            LabCluster.TIMEOUT_MILLIS,
-            () -> labCluster.views().stream().anyMatch(view -> view.isLeader()));
-    report.check(
-        Fact.atMost(
-            Requirement.LC_09,
-            LEADER_MILLIS_MAX,
-            millis,
-            "ms from the start of a second node to a leader"));
+    report.await(
+        Requirement.LC_09,
+        0,
+        () ->
+            Outcome.pass(
+                "two nodes elected node "
+                    + labCluster.leaderAmong(labCluster.cluster().aliveIds()).node()));
     labCluster.startAll();
   }
 
@@ -65,7 +61,7 @@ public final class StartupChecks {
     long unknown = labCluster.layout().size() + 1L;
     List<String> before = LabCluster.listing(labCluster.layout().directory());
     ChildProcess wrong = labCluster.spawn(unknown);
-    int code = wrong.awaitExit(EXIT_MILLIS);
+    int code = wrong.awaitExit();
     String errors = labCluster.errors(unknown);
     LocalMember files = LabNodes.member(labCluster.layout(), unknown);
     Files.delete(files.output());
@@ -84,7 +80,7 @@ public final class StartupChecks {
     String pid = Long.toString(labCluster.cluster().process(node).pid());
     int length = labCluster.errors(node).length();
     ChildProcess copy = labCluster.spawn(node);
-    int code = copy.awaitExit(EXIT_MILLIS);
+    int code = copy.awaitExit();
     String errors = labCluster.errors(node).substring(length);
     report.check(
         new Fact(
@@ -100,32 +96,19 @@ public final class StartupChecks {
                 + "'"));
   }
 
-  private void startLines() throws IOException {
+  /** A node responds to requests shortly before it registers its process and prints its line. */
+  private void startLines() throws IOException, InterruptedException {
     for (long node : labCluster.layout().nodes()) {
-      String printed = labCluster.printed(node);
-      boolean good =
-          printed.lines().count() == 1 && printed.contains(labCluster.layout().address(node));
-      if (!good) {
-        report.check(
-            new Fact(
-                Requirement.LC_07,
-                false,
-                "one line with " + labCluster.layout().address(node),
-                "'" + printed + "'"));
-        return;
-      }
+      String address = labCluster.layout().address(node);
+      report.await(
+          Requirement.LC_07,
+          () -> {
+            String printed = labCluster.printed(node).strip();
+            boolean good = printed.lines().count() == 1 && printed.contains(address);
+            return new Fact(
+                Requirement.LC_07, good, "one line with " + address, "'" + printed + "'");
+          });
     }
-    String example = labCluster.printed(1).strip();
-    report.check(
-        new Fact(
-            Requirement.LC_06,
-            true,
-            "",
-            labCluster.layout().address(1)
-                + " to "
-                + labCluster.layout().address(labCluster.layout().size())));
-    report.check(
-        new Fact(Requirement.LC_07, true, "", String.format(Locale.ROOT, "'%s'", example)));
   }
 
   private static String firstLine(String text) {

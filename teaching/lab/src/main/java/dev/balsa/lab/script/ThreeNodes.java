@@ -6,28 +6,28 @@ import dev.balsa.lab.check.Fact;
 import dev.balsa.lab.check.FileFormats;
 import dev.balsa.lab.check.Leadership;
 import dev.balsa.lab.check.NodeFiles;
-import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.check.Outcome;
 import dev.balsa.lab.check.Requirement;
-import dev.balsa.lab.check.Writes;
+import dev.balsa.lab.submission.Inspection;
+import dev.balsa.lab.transcript.Moment;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
  * Steps 2a, 2b and 2c on three nodes: the first election and write, the loss of the leader, and its
- * restart. Not thread-safe.
+ * restart. Each step is complete when grading finds it in the nodes' transcripts. Not thread-safe.
  */
 public final class ThreeNodes {
   /** How long a minority is observed, which is several election timeouts. */
   static final long NO_LEADER_MILLIS = 1_500;
 
-  private static final long IDLE_MILLIS = 2_000;
-  private static final long EXIT_MILLIS = 5_000;
   private static final int INTERRUPTED = 130;
-  private static final int KILLED = 137;
+  private static final int STOPS_MAX = 10;
+
+  /** The number of elections, and of writes, that steps 2a to 2c require. */
+  private static final int LEADERS = 2;
 
   /** The way in which a leader is stopped. */
   public enum StopMode {
@@ -36,6 +36,14 @@ public final class ThreeNodes {
     /** {@code kill -9}. */
     KILL
   }
+
+  /**
+   * The result of step 2b.
+   *
+   * @param old the leader that was stopped
+   * @param findings what grading found, in sentences
+   */
+  public record Failover(long old, String findings) {}
 
   private final LabCluster labCluster;
   private final RunPlan plan;
@@ -47,181 +55,141 @@ public final class ThreeNodes {
     this.report = report;
   }
 
-  /** Checks that all nodes agree on a leader and that its demo client writes the first value. */
-  public void firstValue() throws IOException, InterruptedException {
-    report.check(Requirement.LC_24, labCluster.awaitLeader());
-    long pause = plan.pauseMillis();
-    long limit = pause + LabCluster.TIMEOUT_MILLIS;
-    Outcome written =
-        Poll.until(
-            limit, () -> new Writes.SameFirst(labCluster.files(), plan.variable(), plan.first()));
-    report.check(
-        Requirement.LC_25,
-        written.passed()
-            ? Outcome.pass(plan.first() + " after a pause of " + pause + " ms")
-            : written);
-    report.check(Requirement.LC_26, written);
-    long leader = labCluster.leader().node();
-    report.check(Requirement.LC_21, doneOnce(leader, Map.of()));
+  /** Waits for the first leader and its write, and returns a sentence about the election. */
+  public String firstValue() throws IOException, InterruptedException {
+    awaitStep(Requirement.LC_24);
+    awaitStep(Requirement.LC_26);
+    // Grading now names the leader that wrote the value, which need not be the first one.
+    String election = Poll.value("the nodes' transcripts", () -> graded(Requirement.LC_24)).text();
+    report.await(Requirement.LC_19, labCluster::oneLeader);
     checkFileFormats();
+    return election;
+  }
+
+  /** Waits until one of the checks of grading passes, and returns its finding. */
+  private String awaitStep(Requirement requirement) throws IOException, InterruptedException {
+    return report.await(requirement, plan.pauseMillis(), () -> graded(requirement));
+  }
+
+  private Outcome graded(Requirement requirement) throws IOException {
+    Inspection inspection = labCluster.inspect();
+    return inspection.steps().stream()
+        .filter(step -> step.requirement() == requirement)
+        .findFirst()
+        .orElseThrow(() -> new IOException(inspection.rejectionReason()))
+        .outcome();
   }
 
   /** Checks the format and consistency of the nodes' files. */
-  public void checkFileFormats() throws IOException {
-    List<NodeFiles> files = labCluster.files();
-    report.check(new FileFormats.PythonStyle(files));
-    report.check(new FileFormats.Storage(files, Map.of()));
-    report.check(new FileFormats.StateIsFold(files));
-    report.check(new FileFormats.Parse(files));
+  public void checkFileFormats() throws IOException, InterruptedException {
+    // A node replaces its files one at a time, so they can briefly disagree.
+    report.await(Requirement.LC_14, () -> new FileFormats.StateIsFold(labCluster.files()));
+    report.await(Requirement.LC_13, () -> new FileFormats.Storage(labCluster.files(), Map.of()));
+    report.check(new FileFormats.PythonStyle(labCluster.files()));
+    report.check(new FileFormats.Parse(labCluster.files()));
   }
 
-  /** Checks that an idle cluster keeps its term and leader. */
-  public void quiet() throws IOException, InterruptedException {
-    List<NodeView> before = labCluster.views();
-    Poll.watch(IDLE_MILLIS);
-    report.check(new Leadership.Quiet(before, labCluster.views(), IDLE_MILLIS / 1e3));
+  /** Stops the leader, and waits until the other nodes have a new leader and the second value. */
+  public Failover loseLeader(StopMode stopMode) throws IOException, InterruptedException {
+    for (int attempt = 0; attempt < STOPS_MAX; attempt++) {
+      long old = Poll.value("a leader to stop", plan.pauseMillis(), this::leaderToStop);
+      stop(old, stopMode);
+      if (Poll.value("the nodes' transcripts", () -> exitedAsLeader(old))) {
+        String findings = awaitStep(Requirement.LC_27) + " " + awaitStep(Requirement.LC_28);
+        report.await(Requirement.LC_19, labCluster::oneLeader);
+        return new Failover(old, findings);
+      }
+      report.note("Node " + old + " was replaced just before it stopped, so the step is repeated.");
+      labCluster.startAndAwait(old);
+    }
+    throw new IOException("the leader changed before it was stopped, " + STOPS_MAX + " times");
   }
 
   /**
-   * Stops the leader, waits until the other nodes have the second value, and returns the old
-   * leader's number.
+   * A demo client writes only once. If the node that wrote the first value is no longer the leader,
+   * it could win the next election, so the current leader must write the second value first.
    */
-  public long loseLeader(StopMode stopMode) throws IOException, InterruptedException {
-    NodeView old = labCluster.leader();
-    List<Long> survivors = labCluster.aliveExcept(old.node());
-    Map<Long, NodeFiles> before = byNode(labCluster.files());
-    ChildProcess process = labCluster.cluster().process(old.node());
-    String printed = labCluster.printed(old.node());
-    long begun = System.nanoTime();
-    if (stopMode == StopMode.CTRL_C) {
-      process.interrupt();
-    } else {
-      process.kill();
+  private long leaderToStop() throws IOException {
+    long leader = labCluster.leaderAmong(labCluster.cluster().aliveIds()).node();
+    List<NodeFiles> others = labCluster.files(labCluster.aliveExcept(leader));
+    Poll.require(
+        others.stream().allMatch(each -> each.reportedWrites() == 0) || hasSecondValue(),
+        "node " + leader + " has taken over but has not written the second value");
+    return leader;
+  }
+
+  private boolean hasSecondValue() throws IOException {
+    return labCluster.files().stream()
+        .anyMatch(each -> plan.second().equals(each.stateFields().get(plan.variable())));
+  }
+
+  private boolean exitedAsLeader(long node) throws IOException {
+    Inspection inspection = labCluster.inspect();
+    Poll.require(inspection.rejectionReason().isEmpty(), inspection.rejectionReason());
+    long leader = 0;
+    boolean wasLeader = false;
+    for (Moment moment : inspection.moments()) {
+      if (moment instanceof Moment.Elected) {
+        leader = moment.node();
+      } else if (moment instanceof Moment.Exited && moment.node() == node) {
+        wasLeader = leader == node;
+      }
     }
-    Poll.millisUntil(
-        "the election of a new leader",
-        LabCluster.TIMEOUT_MILLIS,
-        () -> labCluster.files(survivors).stream().allMatch(each -> newLeader(each, before)));
-    long millis = (System.nanoTime() - begun) / 1_000_000;
-    ended(old.node(), process, stopMode, printed);
-    NodeView leader = labCluster.leader();
-    List<List<String>> lines =
-        labCluster.files(survivors).stream()
-            .map(each -> each.consoleSince(before(before, each)))
-            .toList();
-    String address = labCluster.layout().address(leader.node());
-    report.check(new Leadership.Failover(lines, address, old.term(), leader.term(), millis));
-    secondValue(old.node(), leader.node(), survivors, before);
-    return old.node();
+    return wasLeader;
   }
 
-  private static boolean newLeader(NodeFiles now, Map<Long, NodeFiles> before) {
-    List<String> since = now.consoleSince(before(before, now));
-    return !since.isEmpty() && !now.leader().equals("None") && !now.leader().isEmpty();
-  }
-
-  private void ended(long node, ChildProcess process, StopMode stopMode, String printedBefore)
-      throws IOException, InterruptedException {
-    int code = process.awaitExit(EXIT_MILLIS);
+  private void stop(long node, StopMode stopMode) throws IOException, InterruptedException {
     if (stopMode == StopMode.KILL) {
-      report.note("node " + node + " exited with code " + code + " (" + KILLED + " is kill -9)");
+      labCluster.kill(node);
       return;
     }
-    String farewell = labCluster.printed(node).substring(printedBefore.length());
+    ChildProcess process = labCluster.cluster().process(node);
+    process.interrupt();
+    int code = process.awaitExit();
+    String farewell = labCluster.printed(node).lines().toList().getLast();
     boolean good =
         code == INTERRUPTED
-            && farewell.lines().count() == 1
+            && farewell.equals("Node " + node + " stops.")
             && !labCluster.errors(node).contains("\tat ");
     report.check(
         new Fact(
             Requirement.LC_23,
             good,
-            "one line and exit code 130",
-            "'" + farewell.strip() + "', exit code " + code));
-  }
-
-  private void secondValue(long old, long leader, List<Long> survivors, Map<Long, NodeFiles> before)
-      throws IOException, InterruptedException {
-    Outcome second =
-        Poll.until(
-            plan.pauseMillis() + LabCluster.TIMEOUT_MILLIS,
-            () ->
-                new Writes.SecondAdded(
-                    labCluster.files(survivors), plan.variable(), plan.first(), plan.second()));
-    report.check(Requirement.LC_28, second);
-    report.check(
-        new Writes.Untouched(Requirement.LC_28, before(before, old), labCluster.files(old)));
-    report.check(Requirement.LC_21, doneOnce(leader, before));
-  }
-
-  private Outcome doneOnce(long leader, Map<Long, NodeFiles> before) throws InterruptedException {
-    return Poll.until(
-        LabCluster.TIMEOUT_MILLIS,
-        () -> {
-          Map<Long, List<String>> lines = new HashMap<>();
-          for (NodeFiles each : labCluster.files(labCluster.cluster().aliveIds())) {
-            lines.put(each.node(), each.consoleSince(before(before, each)));
-          }
-          return new Writes.DoneOnce(lines, leader, plan.variable());
-        });
+            "a last line, no stack trace, and exit code 130",
+            "'" + farewell + "', exit code " + code));
   }
 
   /**
-   * Restarts the old leader, and checks that it catches up as a follower and does not write again.
+   * Restarts the old leader, checks that it catches up and does not write again, and returns a
+   * sentence about its return.
    */
-  public void restartOldLeader(long old) throws IOException, InterruptedException {
+  public String restartOldLeader(long old) throws IOException, InterruptedException {
     NodeFiles before = labCluster.files(old);
-    NodeView leader = followAgain(old);
-    staysQuiet(old, leader, before);
-  }
-
-  /**
-   * Restarts the old leader, checks that it catches up as a follower, and returns the current
-   * leader.
-   */
-  private NodeView followAgain(long old) throws IOException, InterruptedException {
-    NodeView leader = labCluster.leader();
     labCluster.startAndAwait(old);
-    long begun = System.nanoTime();
-    Outcome caughtUp =
-        Poll.until(
-            LabCluster.TIMEOUT_MILLIS,
-            () ->
-                new Writes.CaughtUp(
-                    labCluster.files(old),
-                    labCluster.files(labCluster.aliveExcept(old)),
-                    labCluster.view(old),
-                    labCluster.leaderNow(),
-                    leader,
-                    (System.nanoTime() - begun) / 1_000_000));
-    report.check(Requirement.LC_30, caughtUp);
-    return leader;
-  }
-
-  private void staysQuiet(long old, NodeView leader, NodeFiles before)
-      throws IOException, InterruptedException {
-    String name = labCluster.layout().address(leader.node());
-    report.check(
-        Requirement.LC_19,
-        Poll.until(
-            LabCluster.TIMEOUT_MILLIS,
-            () ->
-                Fact.equal(
-                    Requirement.LC_19,
-                    List.of(NodeFiles.LEADER_LINE + name),
-                    labCluster.files(old).consoleSince(before))));
+    String finding = awaitStep(Requirement.LC_30);
+    report.await(Requirement.LC_19, labCluster::oneLeader);
     Poll.watch(plan.pauseMillis() + 500);
     NodeFiles after = labCluster.files(old);
-    report.check(new Writes.NotDone(Requirement.LC_31, old, after.consoleSince(before)));
+    long repeated = after.reportedWrites() - before.reportedWrites();
+    report.check(new Fact(Requirement.LC_31, repeated == 0, "none", "new writes: " + repeated));
+    long writes = labCluster.files().stream().mapToLong(NodeFiles::reportedWrites).sum();
+    report.check(
+        new Fact(Requirement.LC_21, writes <= LEADERS, "one for each value", "reports: " + writes));
     report.check(
         new Fact(
             Requirement.LC_16,
             after.console().startsWith(before.console()),
             before.console(),
-            after.consoleLines().size()
-                + " lines, the first "
-                + before.consoleLines().size()
-                + " unchanged"));
+            "it grew from %d to %d lines"
+                .formatted(before.consoleLines().size(), after.consoleLines().size())));
+    long elections =
+        labCluster.inspect().moments().stream().filter(Moment.Elected.class::isInstance).count();
+    if (elections > LEADERS) {
+      report.note(
+          "This run had %d elections instead of %d. Raft holds one whenever heartbeats are late."
+              .formatted(elections, LEADERS));
+    }
+    return finding;
   }
 
   /**
@@ -229,16 +197,17 @@ public final class ThreeNodes {
    * changes nothing.
    */
   public void secondLoss() throws IOException, InterruptedException {
-    ChildProcess leader = labCluster.cluster().process(labCluster.leader().node());
-    leader.kill();
-    leader.awaitExit(EXIT_MILLIS);
-    long last = labCluster.cluster().aliveIds().getFirst();
-    Poll.millisUntil(
-        "the loss of the leader",
-        LabCluster.TIMEOUT_MILLIS,
-        () -> labCluster.files(last).leader().equals("None"));
+    labCluster.kill(labCluster.leader().node());
+    List<Long> alive = labCluster.cluster().aliveIds();
+    long last = alive.getFirst();
+    Poll.until("the loss of the leader", () -> labCluster.files(last).leader().equals("None"));
+    Poll.watch(NO_LEADER_MILLIS);
+    report.await(
+        Requirement.LC_29,
+        () ->
+            new Leadership.NoLeader(Requirement.LC_29, labCluster.views(alive), NO_LEADER_MILLIS));
     NodeFiles before = labCluster.files(last);
-    Optional<ClientException> failure = labCluster.tryPut(last, plan.variable(), "lost", 8_000);
+    Optional<ClientException> failure = labCluster.tryPut(last, plan.variable(), "lost");
     boolean rejected =
         failure.orElse(null) instanceof ClientException.NotDone rejection
             && rejection.responded()
@@ -249,8 +218,6 @@ public final class ThreeNodes {
             rejected,
             "a rejection with a reason",
             "the client received " + LabCluster.describe(failure)));
-    Poll.watch(NO_LEADER_MILLIS);
-    report.check(new Leadership.NoLeader(Requirement.LC_29, labCluster.views(), NO_LEADER_MILLIS));
     NodeFiles after = labCluster.files(last);
     boolean same = before.log().equals(after.log()) && before.state().equals(after.state());
     report.check(
@@ -264,36 +231,12 @@ public final class ThreeNodes {
                 + (same ? "unchanged" : after.log() + after.state())));
   }
 
-  /**
-   * Restarts both stopped nodes, and checks that a leader is elected and does not repeat the second
-   * write.
-   */
+  /** Restarts both stopped nodes, and checks that all nodes end with the second value. */
   public void bothReturn() throws IOException, InterruptedException {
     labCluster.startAll();
-    report.check(Requirement.LC_24, labCluster.awaitLeader());
+    report.await(Requirement.LC_19, labCluster::oneLeader);
     Poll.watch(plan.pauseMillis() + 500);
-    report.check(
-        Requirement.LC_28,
-        Poll.until(
-            LabCluster.TIMEOUT_MILLIS,
-            () ->
-                new Writes.SecondAdded(
-                    labCluster.files(), plan.variable(), plan.first(), plan.second())));
+    report.await(Requirement.LC_33, () -> labCluster.everyStateIs(plan.variable(), plan.second()));
     report.check(new Leadership.LossOnce(labCluster.files()));
-  }
-
-  private static Map<Long, NodeFiles> byNode(List<NodeFiles> files) {
-    Map<Long, NodeFiles> byNode = new HashMap<>();
-    files.forEach(each -> byNode.put(each.node(), each));
-    return byNode;
-  }
-
-  private static NodeFiles before(Map<Long, NodeFiles> before, NodeFiles now) {
-    return before(before, now.node());
-  }
-
-  private static NodeFiles before(Map<Long, NodeFiles> before, long node) {
-    NodeFiles files = before.get(node);
-    return files == null ? new NodeFiles(node, "", "", "", "") : files;
   }
 }

@@ -192,7 +192,7 @@ final class Exercise {
         ? failure(
             write
                 + " was never committed. Start all nodes and wait for \"Done writing\". If the"
-                + " variable already has another value, run: balsa set "
+                + " variable already has another value, run: balsa put "
                 + assignment.variable()
                 + " "
                 + assignment.first())
@@ -229,7 +229,7 @@ final class Exercise {
     return Outcome.pass(
         secondValue.values().stream().allMatch(each -> isAfter(each, ends))
             ? "The other nodes committed " + write + " while node " + ends.node() + " was down."
-            : "This step was repeated: the other nodes already had "
+            : "The other nodes already had "
                 + write
                 + " and committed the new leader's no-op entry instead.");
   }

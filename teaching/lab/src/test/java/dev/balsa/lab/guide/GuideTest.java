@@ -14,6 +14,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class GuideTest {
   private static final String STATE = "{\"VARIABLE\": \"HashCode\"}";
+  private static final String LONGEST_FINDINGS =
+      "Node 2 became leader 12.5 s after node 1 stopped. The other nodes already had VARIABLE ="
+          + " HashCode-12345678 and committed the new leader's no-op entry instead.";
   private static final NodeDisplay NODE =
       new NodeDisplay(
           1,
@@ -36,12 +39,14 @@ class GuideTest {
   @ParameterizedTest
   @MethodSource("steps")
   void smallestTerminalShowsPromptAndAllValues(Guide.Step step) {
-    Guide.Leaders leaders = new Guide.Leaders(2, 12, 1);
-    String prompt = leaders.fill(step.prompt());
-    List<String> screen = draw(List.of(leaders.fill(step.explanation()), prompt), false);
+    Guide.Findings findings =
+        new Guide.Findings(
+            step.equals(Guide.ELECTED) ? "Node 2 became leader in term 12." : LONGEST_FINDINGS, 1);
+    String prompt = findings.fill(step.prompt());
+    List<String> screen = draw(List.of(findings.fill(step.explanation()), prompt), false);
     assertThat(screen).anyMatch(line -> line.startsWith(prompt));
     assertThat(screen).filteredOn(line -> line.startsWith(STATE)).hasSize(3);
-    assertThat(String.join("", screen) + leaders.fill(step.during())).doesNotContain("$");
+    assertThat(String.join("", screen) + findings.fill(step.during())).doesNotContain("$");
   }
 
   @Test

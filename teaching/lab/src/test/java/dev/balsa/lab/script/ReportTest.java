@@ -30,7 +30,7 @@ class ReportTest {
     String printed = bytes.toString(StandardCharsets.UTF_8);
     assertThat(printed)
         .startsWith(
-            "ok   exactly one leader is elected in the latest term: node 2, term 1\n"
+            "ok   a leader is elected: node 2, term 1\n"
                 + "FAIL every file is complete and well formed: "
                 + "expected 3\\nfiles, found 2 files\n")
         .containsPattern("1 passed, 1 failed, \\d+\\.\\d s\n$");

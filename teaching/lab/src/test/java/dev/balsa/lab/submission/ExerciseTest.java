@@ -100,7 +100,7 @@ class ExerciseTest {
     repeat2bAnd2c();
     Inspection inspection = inspect();
     assertThat(inspection.fault()).isEmpty();
-    assertThat(inspection.steps()).anyMatch(step -> step.outcome().text().contains("was repeated"));
+    assertThat(inspection.steps()).anyMatch(step -> step.outcome().text().contains("already had"));
   }
 
   @Test
