@@ -148,11 +148,16 @@ public final class TableCursor {
   }
 
   private void enterChild(int level) {
-    ByteReader body = blocks[level].body(indexes[level]);
+    blocks[level - 1] = new Block(read(childPointer(blocks[level], indexes[level])));
+  }
+
+  static Pointer childPointer(Block branch, int index) {
+    ByteReader body = branch.body(index);
     body.varint("count");
     body.varint("newest revision");
-    blocks[level - 1] = new Block(read(Pointer.read(body)));
+    return Pointer.read(body);
   }
+
 
   private byte[] read(Pointer pointer) {
     return table.read(pointer, reads++ < CACHED_READS_MAX);
