@@ -185,7 +185,8 @@ function drawFrame() {
   const { playing } = playback;
   byId('play').classList.toggle('playing', playing);
   byId('play').setAttribute('aria-label', playing ? texts.pause : texts.play);
-  byId('legend').replaceChildren(...legendOf(sidePanel.isEarly));
+  /* The first sample is PreVote, which students do not implement. */
+  byId('legend').replaceChildren(...legendOf(sidePanel.isEarly).slice(sidePanel === replayPanel ? 1 : 0));
   drawPace();
   /* The past of real members cannot be changed. */
   byId('node').querySelectorAll('form, .button-row').forEach(part => { part.inert = sidePanel === watch && !playback.follows; });

@@ -13,7 +13,7 @@ export const replayTexts = {
   state: 'Each node’s state',
   changed: 'marked: changed in this move',
   role: 'role',
-  ofLeader: (field, id) => `${field} of ${id}`,
+  ofLeader: (field, id) => `node ${id}’s ${field}`,
   printed: 'Printed in this move',
   nothingPrinted: 'Your code printed nothing.',
   printedBy: id => `node ${id}: `,

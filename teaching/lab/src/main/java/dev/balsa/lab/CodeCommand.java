@@ -58,9 +58,18 @@ final class CodeCommand extends SubmissionCommands.SubmissionCommand {
     }
     Path directory = directory().toAbsolutePath().normalize();
     Path source = directory.resolve(Checker.SOURCE);
-    boolean isNew = !Files.exists(source);
-    Project.create(directory);
-    if (isNew) {
+    if (!Files.exists(source)) {
+      try {
+        Project.create(directory);
+      } catch (IOException failed) {
+        throw new ExitException(
+            ExitCode.USAGE,
+            "Cannot create the exercise in "
+                + directory
+                + " ("
+                + failed
+                + "). Choose another --dir.");
+      }
       out()
           .println(
               json
@@ -75,7 +84,9 @@ final class CodeCommand extends SubmissionCommands.SubmissionCommand {
     if (Files.size(source) > ArchiveFiles.SMALL_FILE_BYTES_MAX) {
       throw new ExitException(ExitCode.USAGE, source + " is larger than 1 MiB.");
     }
-    Files.deleteIfExists(directory.resolve(REPLAY));
+    if (Files.isWritable(directory)) {
+      Files.deleteIfExists(directory.resolve(REPLAY));
+    }
     Checker checker = SubmissionCommands.checker();
     err().println("Checking " + source);
     List<StageResult> results =
@@ -159,7 +170,7 @@ final class CodeCommand extends SubmissionCommands.SubmissionCommand {
               REPLAY_ELEMENT + replay.replace("<", "\\u003c") + "</script>"));
       return file.toString();
     } catch (IOException failed) {
-      err().println("No replay was written. " + failed.getMessage());
+      err().println("No replay was written to " + file + ": " + failed.getMessage());
       return "";
     }
   }

@@ -18,6 +18,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -175,12 +176,29 @@ public record Checker(Path jdk) {
     StudentConsole console = new StudentConsole();
     System.setOut(console);
     System.setErr(console);
+    AtomicInteger passed = new AtomicInteger();
+    Thread checking = Thread.currentThread();
+    Thread.ofPlatform()
+        .daemon()
+        .start(() -> {
+          try {
+            Finding stuck = LoopLimit.awaitStuck(checking);
+            out.println(
+                JSON.writeValueAsString(StageResult.rejected(Stage.values()[passed.get()], stuck)));
+          } catch (InterruptedException e) {
+            err.println(e);
+          }
+          Runtime.getRuntime().halt(1);
+        });
     check(
         source,
         Path.of(arguments[0]),
         Stage.valueOf(arguments[1]),
         console,
-        result -> out.println(JSON.writeValueAsString(result)));
+        result -> {
+          out.println(JSON.writeValueAsString(result));
+          passed.incrementAndGet();
+        });
   }
 
   /** Checks the stages in this JVM. */

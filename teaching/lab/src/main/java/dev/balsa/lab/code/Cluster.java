@@ -43,6 +43,11 @@ final class Cluster {
 
   /** Hears what happens in a run. The default methods do nothing. */
   interface Observer {
+    /** Returns whether the run ends with the turn that departs from Figure 2. */
+    default boolean endsAtDeparture() {
+      return false;
+    }
+
     default void moving(Move move) {}
 
     default void delivering() {}
@@ -208,7 +213,7 @@ final class Cluster {
         throw new Finding.Failure(
             Finding.of(
                 FLOOD,
-                "the nodes were still sending after %d deliveries, although no timer expired. Send a request in reply to a response only if the follower lacks entries",
+                "the nodes were still sending after %d deliveries, although no timer expired. Watch which request is repeated, and why its response does not end the exchange",
                 STEPS_MAX));
       }
       deliver();
@@ -251,9 +256,12 @@ final class Cluster {
     Turn turn = node.run(cause, received, handler);
     observer.turned(node, turn);
     if (departure == null) {
-      rules.check(turn, node.server().matchIndex);
+      rules.check(turn, node.server());
     }
     checkSafety(turn);
+    if (departure != null && observer.endsAtDeparture()) {
+      throw new Finding.Failure(departure);
+    }
     turn.sent().forEach(this::send);
   }
 

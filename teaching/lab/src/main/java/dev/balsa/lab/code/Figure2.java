@@ -54,7 +54,7 @@ final class Figure2 {
   }
 
   /** Checks one turn. The results after the first departure have no meaning. */
-  void check(Turn turn, int[] matchIndex) {
+  void check(Turn turn, RaftServer server) {
     History history = histories.get(turn.node() - 1);
     NodeState before = turn.before();
     NodeState after = turn.after();
@@ -93,7 +93,7 @@ final class Figure2 {
           after.term());
     }
     if (after.isLeader() && stage.includes(Stage.REPLICATION)) {
-      checkLeader(turn, history, matchIndex);
+      checkLeader(turn, history, server);
     }
     for (Envelope envelope : turn.sent()) {
       checkSent(turn, envelope, history);
@@ -107,7 +107,7 @@ final class Figure2 {
       report(
           STATE,
           turn,
-          "restarted in term %d, although it had taken part in term %d%s",
+          "restarted in term %d, although it had sent a message in term %d%s",
           after.term(),
           history.promisedTerm,
           advice);
@@ -237,11 +237,12 @@ final class Figure2 {
       if (response == null
           || response.success()
           || turn.hasResetTimer()
-          || !before.equals(turn.after())) {
+          || turn.after().role() != before.role()
+          || !turn.after().log().equals(before.log())) {
         report(
             APPEND_ENTRIES,
             turn,
-            "is in term %d and received AppendEntries of term %d. It must reply false, and change neither its state nor its timer",
+            "is in term %d and received AppendEntries of term %d. It must reply false, and keep its role, its log and its timer",
             before.term(),
             request.term());
       }
@@ -323,8 +324,9 @@ final class Figure2 {
     }
   }
 
-  private void checkLeader(Turn turn, History history, int[] matchIndex) {
+  private void checkLeader(Turn turn, History history, RaftServer server) {
     NodeState after = turn.after();
+    int[] matchIndex = server.matchIndex;
     int index = after.commitIndex();
     int copies = 1;
     for (int peer = 1; peer <= size; peer++) {
@@ -338,6 +340,20 @@ final class Figure2 {
             matchIndex[peer],
             after.term(),
             acknowledged);
+      }
+      // The value 0 means that the solution does not use this array.
+      int next = server.nextIndex[peer];
+      if (peer != turn.node()
+          && turn.isElection()
+          && next != 0
+          && (next <= turn.before().lastIndex() || next > after.lastIndex() + 1)) {
+        report(
+            STATE,
+            turn,
+            "was elected with a log that ends at index %d, but did not reinitialize nextIndex[%d] to the index after that; it is %d",
+            turn.before().lastIndex(),
+            peer,
+            next);
       }
       copies += acknowledged >= index ? 1 : 0;
     }
@@ -402,14 +418,12 @@ final class Figure2 {
               request);
         }
       }
-      case RequestVoteResponse response -> {
-        if (response.voteGranted()) {
-          promise(history, response.term(), envelope.to());
-        }
-      }
+      case RequestVoteResponse response ->
+          promise(
+              history, response.term(), response.voteGranted() ? envelope.to() : RaftServer.NONE);
       case AppendEntriesResponse response -> {
+        promise(history, response.term(), RaftServer.NONE);
         if (response.success()) {
-          promise(history, response.term(), RaftServer.NONE);
           history.promisedIndex = Math.max(history.promisedIndex, lastIndex(response.request()));
         }
       }

@@ -7,8 +7,12 @@ import java.lang.classfile.instruction.BranchInstruction;
 import java.lang.classfile.instruction.LabelTarget;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Stops a handler that does not return. It counts calls and loop iterations rather than time, so
@@ -18,6 +22,11 @@ public final class LoopLimit {
   private static final int ITERATIONS_MAX = 100_000;
   private static final ThreadLocal<int[]> ITERATIONS = ThreadLocal.withInitial(() -> new int[1]);
 
+  private static final String TITLE = "An endless loop";
+  private static final Duration STUCK = Duration.ofSeconds(3);
+  private static final long SAMPLE_MILLIS = 500;
+  private static final AtomicLong HANDLERS = new AtomicLong();
+
   private LoopLimit() {}
 
   /** Counts one call or iteration, and throws an error if the current handler has had too many. */
@@ -25,14 +34,37 @@ public final class LoopLimit {
     if (++ITERATIONS.get()[0] > ITERATIONS_MAX) {
       throw new Finding.Failure(
           Finding.of(
-              "An endless loop",
-              "a handler had not returned after %,d calls and iterations",
-              ITERATIONS_MAX));
+              TITLE, "a handler had not returned after %,d calls and iterations", ITERATIONS_MAX));
     }
   }
 
+  /** Called before each handler. */
   static void reset() {
     ITERATIONS.get()[0] = 0;
+    HANDLERS.lazySet(HANDLERS.get() + 1);
+  }
+
+  /**
+   * Waits until the thread has spent several seconds of CPU time in one handler, which a loop
+   * within the JDK can do without being counted, and then describes where it is.
+   */
+  static Finding awaitStuck(Thread thread) throws InterruptedException {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    long handlers = -1;
+    long startNanos = 0;
+    while (true) {
+      Thread.sleep(SAMPLE_MILLIS);
+      long cpuNanos = threads.getThreadCpuTime(thread.threadId());
+      String place = Solution.place(thread.getStackTrace(), false);
+      if (handlers != HANDLERS.get() || place.isEmpty()) {
+        handlers = HANDLERS.get();
+        startNanos = cpuNanos;
+      } else if (cpuNanos - startNanos > STUCK.toNanos()) {
+        return new Finding(
+            TITLE,
+            "A handler had not returned after " + STUCK.toSeconds() + " s of CPU time." + place);
+      }
+    }
   }
 
   /**

@@ -41,6 +41,7 @@ final class Replay implements Cluster.Observer {
   private record Description(Move move, Set<String> changes) {}
 
   private final int size;
+  private final boolean endsAtDeparture;
   private final StudentConsole console;
   private final List<String> lines = new ArrayList<>();
   private final List<Flight> flights = new ArrayList<>();
@@ -48,9 +49,15 @@ final class Replay implements Cluster.Observer {
   private long nanos;
   private int runningNode = 1;
 
-  Replay(int size, StudentConsole console) {
+  Replay(int size, boolean endsAtDeparture, StudentConsole console) {
+    this.endsAtDeparture = endsAtDeparture;
     this.size = size;
     this.console = console;
+  }
+
+  @Override
+  public boolean endsAtDeparture() {
+    return endsAtDeparture;
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.balsa.lab.code;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.CodeModel;
+import java.lang.classfile.FieldModel;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.Opcode;
 import java.lang.classfile.instruction.FieldInstruction;
@@ -54,13 +55,16 @@ final class Restrictions {
               + "|java/lang/(System\\.(out|err|arraycopy|lineSeparator)|IO\\.print.*)"
               + "|java/lang/Class\\.(getName|getSimpleName|desiredAssertionStatus|isInstance|cast)"
               + "|java/lang/(?!System|Class|Process|Module|StackWalker|IO\\.)[\\w$]+\\..*"
-              + "|java/util/(?!ServiceLoader|Formatter|\\w*ResourceBundle)((function|stream|concurrent(/atomic)?)/)?[\\w$]+\\..*");
+              + "|java/util/(?!ServiceLoader|Formatter|\\w*ResourceBundle)((function|stream|regex|concurrent(/atomic)?)/)?[\\w$]+\\..*");
 
   private static final Pattern IMMUTABLE_TYPE =
       Pattern.compile(
-          "[A-Z]|Ljava/(lang/(String|Integer|Long|Boolean)|util/(Comparator|function/\\w+));|Ldev/balsa/lab/raft/(LogEntry|Role);");
+          "[A-Z]|Ljava/(lang/(String|Integer|Long|Boolean)|util/(Comparator|regex/Pattern|function/\\w+));|Ldev/balsa/lab/raft/(LogEntry|Role);");
   private static final Pattern IMMUTABLE_FACTORY =
       Pattern.compile("java/util/(List|Set|Map)\\.(of|copyOf)");
+
+  private static final Set<String> OBSERVED_FIELDS =
+      Set.of("role", "currentTerm", "votedFor", "log", "commitIndex");
 
   private Restrictions() {}
 
@@ -71,6 +75,19 @@ final class Restrictions {
    * @throws Finding.Failure at the first instruction that is not allowed
    */
   static void check(ClassModel type, Set<String> ownClasses) {
+    boolean isServer =
+        type.superclass()
+            .filter(parent -> parent.asInternalName().endsWith("/RaftServer"))
+            .isPresent();
+    for (FieldModel field : type.fields()) {
+      if (isServer && OBSERVED_FIELDS.contains(field.fieldName().stringValue())) {
+        throw new Finding.Failure(
+            Finding.of(
+                "A field hides an inherited one",
+                "your class declares %s, which it already inherits from RaftServer. The checker sees only the inherited field, so delete the declaration",
+                field.fieldName()));
+      }
+    }
     for (MethodModel method : type.methods()) {
       int line = 0;
       String previousMember = "";
@@ -84,7 +101,7 @@ final class Restrictions {
           throw failure(
               "The nodes share a static field",
               line,
-              "assigns the static field " + field.name(),
+              "keeps state in the static field " + field.name(),
               "All nodes run in one process, so they would share it, and it would survive a crash. Remove the word static.");
         }
         for (String member : members(element)) {

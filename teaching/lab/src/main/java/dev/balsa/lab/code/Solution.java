@@ -52,7 +52,8 @@ final class Solution {
    * @throws Finding.Failure if the code does not compile or breaks one of the {@link Restrictions}
    */
   static Solution compile(String source, Path scratch) throws IOException {
-    Path file = Files.writeString(scratch.resolve(Checker.SOURCE), source);
+    Path file =
+        Files.writeString(scratch.resolve(Checker.SOURCE), source.replaceFirst("^\\uFEFF", ""));
     Path classes = Files.createDirectory(scratch.resolve("classes"));
     Path api = Project.writeApi(scratch);
     JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
@@ -74,9 +75,11 @@ final class Solution {
                     .collect(Collectors.joining("\n"))));
       }
     }
+    ClassLoader loader = load(classes);
+    loader.setDefaultAssertionStatus(true);
     try {
       Constructor<? extends RaftServer> constructor =
-          load(classes)
+          loader
               .loadClass(CLASS)
               .asSubclass(RaftServer.class)
               .getDeclaredConstructor(Environment.class);
@@ -148,19 +151,7 @@ final class Solution {
         && cause.getCause() != null) {
       cause = cause.getCause();
     }
-    // Where the stack or the heap runs out differs between runs, but the set of lines rarely does.
-    Stream<StackTraceElement> frames =
-        Stream.of(cause.getStackTrace())
-            .filter(frame -> Checker.SOURCE.equals(frame.getFileName()));
-    String lines =
-        (cause instanceof StackOverflowError
-                ? frames.skip(2).sorted(Comparator.comparingInt(StackTraceElement::getLineNumber))
-                : frames)
-            .map(frame -> Checker.SOURCE + ":" + frame.getLineNumber())
-            .distinct()
-            .limit(3)
-            .collect(Collectors.joining(", called from "));
-    String place = lines.isEmpty() ? "" : " At " + lines + ".";
+    String place = place(cause.getStackTrace(), cause instanceof StackOverflowError);
     if (cause instanceof OutOfMemoryError) {
       outOfMemoryPlace = outOfMemoryPlace.isEmpty() ? place : outOfMemoryPlace;
       place = outOfMemoryPlace;
@@ -181,5 +172,22 @@ final class Solution {
                       .replaceAll("^ExceptionInInitializerError: Exception | \\[in thread .*", ""));
         };
     return new Finding(finding.title(), finding.detail() + place);
+  }
+
+  /** Returns a sentence with the innermost lines of the student's file, or "" if there are none. */
+  static String place(StackTraceElement[] stack, boolean isRecursion) {
+    Stream<StackTraceElement> frames =
+        Stream.of(stack).filter(frame -> Checker.SOURCE.equals(frame.getFileName()));
+    // The frame in which the stack runs out differs between runs, but the lines of the cycle do
+    // not.
+    String lines =
+        (isRecursion
+                ? frames.skip(2).sorted(Comparator.comparingInt(StackTraceElement::getLineNumber))
+                : frames)
+            .map(frame -> Checker.SOURCE + ":" + frame.getLineNumber())
+            .distinct()
+            .limit(3)
+            .collect(Collectors.joining(isRecursion ? ", " : ", called from "));
+    return lines.isEmpty() ? "" : " At " + lines + ".";
   }
 }

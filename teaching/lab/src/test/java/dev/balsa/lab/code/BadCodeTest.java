@@ -36,7 +36,8 @@ final class BadCodeTest {
           onElectionTimeout();                      | An endless recursion           | out of stack
           while (id > 0) send(2, new RequestVoteResponse(0, false)); | Too many messages | one handler
           while (id > 0) log.append(LogEntry.noOp(0)); | An exception                | 200 entries
-          System.exit(0);                           | The code ends the process      | uses System.exit
+          assert id < 0 : "boom";                   | An exception                   | boom
+          System.exit(0); | The code ends the process      | uses System.exit
           peers.forEach(System::exit);              | The code ends the process      | uses System.exit
           long now = System.nanoTime();             | The code depends on the clock  | uses System.nanoTime
           java.time.Instant.now();                  | The code depends on the clock  | uses Instant.now
@@ -55,9 +56,15 @@ final class BadCodeTest {
   @Test
   void rejectsStateInStaticFields() throws IOException {
     assertThat(check(FIELDS, "static final Set<Integer> votes").detail())
-        .startsWith("MyRaft.java:6 assigns the static field votes.");
+        .startsWith("MyRaft.java:6 keeps state in the static field votes.");
     assertThat(check(FIELDS, "static int n; " + FIELDS, LINE_14, "n++;").detail())
-        .startsWith("MyRaft.java:14 assigns the static field n.");
+        .startsWith("MyRaft.java:14 keeps state in the static field n.");
+  }
+
+  @Test
+  void rejectsAFieldThatHidesTheInheritedOne() throws IOException {
+    assertThat(check(FIELDS, "int currentTerm; " + FIELDS).detail())
+        .startsWith("Your class declares currentTerm");
   }
 
   @Test

@@ -34,6 +34,17 @@ final class CheckerTest {
         .isEqualTo("Node 1 ran out of memory. At MyRaft.java:14.");
   }
 
+  @Test
+  void aLoopWithinTheJdkGetsItsLine() throws Exception {
+    String source =
+        Solutions.source(
+            "batches",
+            "role = Role.CANDIDATE;",
+            "java.util.stream.LongStream.range(0, Long.MAX_VALUE).sum();");
+    assertThat(check("\uFEFF" + source).getLast().detail())
+        .endsWith("CPU time. At MyRaft.java:14.");
+  }
+
   private static List<StageResult> check(String source) throws Exception {
     return Checker.find().check(source, Stage.HARD_CASES, result -> {});
   }

@@ -185,6 +185,12 @@ final class MistakesTest {
               REPLICATION,
               "apply(++lastApplied)",
               "apply(lastApplied = commitIndex)"),
+          new Mistake("does not persist a new term", RESTART, "persist(); // term", ""),
+          new Mistake(
+              "keeps nextIndex from its last term",
+              REPLICATION,
+              "Arrays.fill(nextIndex, log.lastIndex() + 1);",
+              "Arrays.setAll(nextIndex, i -> nextIndex[i] > 0 ? nextIndex[i] : log.lastIndex() + 1);"),
           new Mistake("does not persist its vote", RESTART, "persist(); // vote", ""),
           new Mistake("does not persist its candidacy", RESTART, "persist(); // candidacy", ""),
           new Mistake(
@@ -263,7 +269,7 @@ final class MistakesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"batches", "heartbeats"})
+  @ValueSource(strings = {"batches", "heartbeats", "handout"})
   void acceptsACorrectSolution(String name, @TempDir Path scratch) throws IOException {
     Solution solution = Solution.compile(Solutions.source(name), scratch);
     int runs = Effort.choose(500, 2_000, 50_000);
