@@ -26,6 +26,14 @@ groups:
         annotations:
           summary: "The disk of the member at {{ $labels.instance }} is full."
           action: Free disk space; the member resumes automatically.
+      - alert: BalsaStateDamaged
+        expr: balsa_state_damaged == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The member at {{ $labels.instance }} cannot read a part of its data, and has not repaired it."
+          action: Run balsa explain to see what the repair waits for, and check the disk.
       - alert: BalsaStoreNearlyFull
         expr: balsa_store_bytes > 0.8 * balsa_store_bytes_max
         for: 5m

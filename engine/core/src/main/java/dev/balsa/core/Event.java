@@ -135,6 +135,13 @@ public sealed interface Event {
   record DiskHasRoom() implements Event {}
 
   /**
+   * Reports whether the state machine is unable to apply entries. While it is, this server has the
+   * lowest priority for leadership transfers, so it hands leadership to a server that is not
+   * stalled, and receives it only on request.
+   */
+  record Stalled(boolean isStalled) implements Event {}
+
+  /**
    * Reports that a snapshot of the local state machine is durable.
    *
    * @param discardIndex the last index that may be discarded from the log; at most the snapshot's

@@ -201,7 +201,7 @@ final class Follower implements Role {
                 log.termOf(hintIndex),
                 hintIndex,
                 state.diskFull(),
-                state.settings().priority(),
+                state.priority(),
                 state.diskMillis()));
   }
 
@@ -292,7 +292,7 @@ final class Follower implements Role {
         0,
         0,
         state.diskFull(),
-        state.settings().priority(),
+        state.priority(),
         state.diskMillis());
   }
 

@@ -184,7 +184,8 @@ public sealed interface Message {
    *     there is none
    * @param hintIndex on rejection, the highest index at which the logs can match
    * @param diskFull whether the follower's disk has no space for more entries
-   * @param priority the follower's {@link Settings#priority()}
+   * @param priority the follower's {@link Settings#priority()}, or 0 if it is {@link Event.Stalled
+   *     stalled}
    * @param diskMillis the follower's disk write latency
    */
   record AppendEntriesResponse(

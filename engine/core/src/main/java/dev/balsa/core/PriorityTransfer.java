@@ -50,7 +50,7 @@ final class PriorityTransfer {
    * round.
    */
   private boolean keepsUp(Progress follower) {
-    return follower.priority() > state.settings().priority()
+    return follower.priority() > state.priority()
         && follower.matchIndex() >= commitIndexBefore
         && state.configuration().votes(follower.member())
         && !follower.diskFull()

@@ -101,6 +101,7 @@ public final class Raft implements ConsensusCore {
       case Event.LogRead read -> role.logRead(read);
       case Event.DiskFull full -> state.diskFilled(full.spareBytes());
       case Event.DiskHasRoom room -> state.diskHasSpace();
+      case Event.Stalled stalled -> state.setStalled(stalled.isStalled());
       case Event.SnapshotTaken taken ->
           state.snapshotTaken(
               taken.meta(), Math.min(taken.discardIndex(), role.neededIndex(taken)));

@@ -28,6 +28,7 @@ final class State {
   private boolean unsyncedLimitReached;
 
   private boolean diskFull;
+  private boolean stalled;
   private long spareBytes;
 
   private long nowNanos;
@@ -192,6 +193,17 @@ final class State {
   /** Returns the local disk write latency, as reported in responses. */
   int diskMillis() {
     return (int) (log.writeNanos(nowNanos) / Timeouts.NANOS_PER_MILLI);
+  }
+
+  /**
+   * Returns the priority for leadership transfers, which is 0 while the state machine is stalled.
+   */
+  int priority() {
+    return stalled ? 0 : settings().priority();
+  }
+
+  void setStalled(boolean isStalled) {
+    stalled = isStalled;
   }
 
   /** Returns whether the disk has space for at most a few more entries. */

@@ -49,6 +49,7 @@ public final class Trace {
       case Event.DiskFull full -> "disk-full spare=" + full.spareBytes();
       case Event.Disconnected lost -> "disconnected " + lost.member();
       case Event.DiskHasRoom room -> "disk-has-room";
+      case Event.Stalled stalled -> "stalled=" + stalled.isStalled();
       case Event.LogRead read ->
           "log-read for=" + read.to() + " from=" + read.fromIndex() + entries(read.entries());
     };

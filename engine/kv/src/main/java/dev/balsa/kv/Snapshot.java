@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,9 +100,14 @@ public final class Snapshot {
    * Reads a view, consuming the entire stream.
    *
    * @param files the files of the snapshot, or null if the caller has none
+   * @param beforeKeys receives a history that is in tables, before any key table is read
    * @throws IOException if the stream cannot be read or does not contain exactly one view
    */
-  static StoreView read(InputStream from, @Nullable StateFiles files, TableSettings settings)
+  static StoreView read(
+      InputStream from,
+      @Nullable StateFiles files,
+      TableSettings settings,
+      Consumer<History> beforeKeys)
       throws IOException {
     SnapshotInput in = new SnapshotInput(from);
     readFormat(in);
@@ -114,7 +120,7 @@ public final class Snapshot {
     } else if (files == null) {
       throw in.malformed("cannot be read without its tables");
     } else {
-      view = readTotals(in, appliedIndex, revision, control, open(in, files, settings));
+      view = readTotals(in, appliedIndex, revision, control, open(in, files, settings), beforeKeys);
     }
     long written = in.varint();
     in.end();
@@ -136,10 +142,14 @@ public final class Snapshot {
   }
 
   private static StoreView readTotals(
-      SnapshotInput in, long appliedIndex, long revision, ControlState control, TableSet tables)
+      SnapshotInput in,
+      long appliedIndex,
+      long revision,
+      ControlState control,
+      TableSet tables,
+      Consumer<History> beforeKeys)
       throws IOException {
-    KeyIndex attachments = KeyIndex.EMPTY.withTables(tables.of(TableName.Kind.LEASED));
-    Leases leases = control.leases().readTotals(in).withAttachments(attachments);
+    Leases leases = control.leases().readTotals(in);
     History history =
         History.of(
             tables,
@@ -147,6 +157,8 @@ public final class Snapshot {
             in.varint("the compact revision", 0, revision),
             in.varint("the number of changes", 0, Long.MAX_VALUE),
             in.varint("the size of the changes", 0, Long.MAX_VALUE));
+    beforeKeys.accept(history);
+    leases = leases.withAttachments(KeyIndex.EMPTY.withTables(tables.of(TableName.Kind.LEASED)));
     KeyIndex keys = KeyIndex.EMPTY.withTables(tables.of(TableName.Kind.KEYS));
     long count = in.varint("the number of pairs", 0, Long.MAX_VALUE);
     if (keys.size() != count) {

@@ -97,13 +97,13 @@ public final class Store implements StateMachine {
       throw new UncheckedIOException(
           new UnsupportedFormatException("the command", level, ClusterLevel.LATEST));
     }
-    Response response;
+    Bytes result;
     try {
       Command command = Commands.decode(entry.payload());
       RequestBudget budget = RequestBudget.of(command, view);
       StoreView.Trial done = new Changes(view, budget).apply(command, entry.index());
       StoreView after = done.after();
-      response = done.response();
+      Response response = done.response();
       if (command.waiterId() != 0
           && (budget.isStreamed() || budget.responseBytes() > ResponseWaiters.INLINE_BYTES_MAX)
           && response instanceof ResponseOp large) {
@@ -113,6 +113,8 @@ public final class Store implements StateMachine {
                 new ResponseWaiters.Delivery(
                     large, budget.responseHeapBytes(), budget.isStreamed() ? view : null));
       }
+      // Everything that may read a table precedes the change, so that the command can be repeated.
+      result = Commands.encodeResponse(level, response);
       CommandObserver current = observer;
       if (current != null) {
         current.applied(command, response, view, after);
@@ -123,11 +125,11 @@ public final class Store implements StateMachine {
       }
     } catch (MalformedBytesException malformed) {
       // All members that support this level reject the same bytes, so they stay consistent.
-      response = new ErrorResponse(KvError.MALFORMED);
+      result = Commands.encodeResponse(level, new ErrorResponse(KvError.MALFORMED));
       view = view.unchangedAt(entry.index());
     }
     notifyListeners();
-    return Commands.encodeResponse(level, response);
+    return result;
   }
 
   /** Completes a pending {@link dev.balsa.kv.requests.RestoreRequest}. */

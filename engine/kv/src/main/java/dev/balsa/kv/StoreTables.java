@@ -1,7 +1,10 @@
 package dev.balsa.kv;
 
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.history.ChangeRange;
 import dev.balsa.kv.history.ChangeTables;
 import dev.balsa.kv.history.Cleaner;
+import dev.balsa.kv.history.History;
 import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.keys.KeyMerge;
 import dev.balsa.kv.keys.VersionSpill;
@@ -49,6 +52,11 @@ final class StoreTables implements FileState {
    */
   private StoreView durable = StoreView.EMPTY;
 
+  /**
+   * The history of a snapshot whose key tables cannot be read. Its values may help other members.
+   */
+  private volatile @Nullable History unrestored;
+
   /** The applied index of the last restore. The member cannot take another snapshot there. */
   private long restoredIndex;
 
@@ -83,7 +91,8 @@ final class StoreTables implements FileState {
   }
 
   void restore(InputStream snapshot) throws IOException {
-    StoreView view = Snapshot.read(snapshot, opened, settings);
+    StoreView view = Snapshot.read(snapshot, opened, settings, history -> unrestored = history);
+    unrestored = null;
     opened = null;
     cleaner = new Cleaner(settings);
     durable = view.hasTables() ? view : StoreView.EMPTY;
@@ -184,6 +193,34 @@ final class StoreTables implements FileState {
       }
     }
     return cleaner.next(durable.history(), durable.pairBytes(), durable.tree(), running);
+  }
+
+  @Override
+  public @Nullable FileJob rebuild(String name) {
+    return durable.history().rebuild(name, settings);
+  }
+
+  @Override
+  public Bytes part(Bytes query, int bytesMax) {
+    History history = unrestored;
+    StoreView view = current.get();
+    return history != null
+        ? ChangeRange.answer(query, history, history.tablesRevision(), List.of(), bytesMax)
+        : ChangeRange.answer(
+            query, view.history(), view.revision(), KeyIndex.of(view.tree().inMemory()), bytesMax);
+  }
+
+  /** Watches that could not read a table try again with each new view. */
+  @Override
+  public void recovered() {
+    StoreView view = current.get();
+    publisher.accept(
+        view.withTables(
+            view.tables(),
+            view.tree(),
+            view.leases().attachments(),
+            view.history().withTables(view.tables()),
+            0));
   }
 
   @Override

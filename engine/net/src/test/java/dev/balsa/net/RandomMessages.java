@@ -24,7 +24,7 @@ import java.util.TreeMap;
 
 /** Generates seeded random messages of every kind, favoring edge values. */
 public final class RandomMessages {
-  public static final int KINDS = 18;
+  public static final int KINDS = 20;
 
   private final SplittableRandom random;
 
@@ -81,6 +81,8 @@ public final class RandomMessages {
               random.nextLong(),
               List.of(PeerMessage.ForwardedChangeResponse.Outcome.values()).get(random.nextInt(4)),
               bool() ? "" : "reason " + count());
+      case 18 -> new PeerMessage.RepairRequest(count(), bytes());
+      case 19 -> new PeerMessage.RepairResponse(bool(), bytes(), bytes());
       default -> throw new IllegalArgumentException("kind " + kind);
     };
   }

@@ -1,8 +1,10 @@
 package dev.balsa.node;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.log.files.NewFiles;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Background work that writes files of a {@link FileState}. One thread at a time calls its methods.
@@ -22,4 +24,18 @@ public interface FileJob {
 
   /** Returns an estimate of the remaining work in bytes. Shorter jobs run first. */
   long remainingBytes();
+
+  /**
+   * Returns a query for {@link FileState#part} on another member, or null if the job can make its
+   * next step without one. Called after each step of a {@linkplain FileState#rebuild rebuilding
+   * job}.
+   */
+  default @Nullable Bytes query() {
+    return null;
+  }
+
+  /** Takes a nonempty answer to the current query, and returns false if it is not valid. */
+  default boolean accept(Bytes part) {
+    return false;
+  }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.node;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.log.files.StateFiles;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,11 @@ import org.jspecify.annotations.Nullable;
  * of the stream that {@link FrozenState#writeTo} writes and a list of such files. Members with
  * equal states may have different files, but their streams must be interchangeable: a crash can
  * combine the stream of one snapshot with the list of another at the same index.
+ *
+ * <p>A read of a file can throw {@link dev.balsa.log.files.CorruptFileException}. If {@link
+ * StateMachine#apply}, {@link StateMachine#restore} or {@link #use} throws it, the member later
+ * repeats the call, which must then have the same effect as a first one. It takes no snapshot in
+ * between.
  *
  * <p>Unless stated otherwise, all methods are called on the applier's thread.
  */
@@ -71,4 +77,32 @@ public interface FileState {
   default List<String> choose(List<String> own, List<String> offered) {
     return offered;
   }
+
+  /**
+   * Returns a job that replaces a damaged file in use with one that it writes from the readable
+   * parts and the {@linkplain FileJob#query parts} that other members provide. Like maintenance,
+   * the job may depend only on the newest durable snapshot.
+   *
+   * @return null if only another member's snapshot can replace the file
+   */
+  default @Nullable FileJob rebuild(String name) {
+    return null;
+  }
+
+  /**
+   * Answers the query of another member's {@link #rebuild} job from whatever is readable here.
+   * Thread-safe, and may block.
+   *
+   * @param bytesMax the approximate size of the answer
+   * @return an empty result if this member cannot provide the part
+   */
+  default Bytes part(Bytes query, int bytesMax) {
+    return Bytes.EMPTY;
+  }
+
+  /**
+   * Called when files whose reads have failed are readable again, so that waiting readers can
+   * retry.
+   */
+  default void recovered() {}
 }

@@ -6,6 +6,7 @@ import dev.balsa.core.RoleName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A point-in-time view of a node's state.
@@ -23,8 +24,7 @@ import java.util.Map;
  * @param messagesDropped the number of peer messages dropped because the queue was full
  * @param paused whether the state machine applies no entries until its files have been written; see
  *     {@link FileState.Need#PAUSE}
- * @param repairing whether the state has a corrupt file, and is not used until another member's
- *     snapshot has replaced it
+ * @param repair the problem with the state files, or null if there is none
  * @param levels the cluster level and the builds of the members
  */
 public record NodeStatus(
@@ -37,7 +37,7 @@ public record NodeStatus(
     Map<Long, Long> pendingVotesMillis,
     long messagesDropped,
     boolean paused,
-    boolean repairing,
+    @Nullable RepairStatus repair,
     Levels levels) {
   /** Copies the mutable parts. */
   public NodeStatus {
@@ -123,6 +123,13 @@ public record NodeStatus(
     Map<Long, Build> builds = new HashMap<>(levels.peerBuilds());
     builds.put(member, levels.build());
     return new UpgradeCheck(levels.level(), members().configuration().members(), builds);
+  }
+
+  /**
+   * Returns whether a state file is known to be damaged, or the member is stalled by a failed read.
+   */
+  public boolean repairing() {
+    return repair != null && (repair.isDamaged() || repair.isStalled());
   }
 
   /** Returns whether the disk is too full to accept more entries. */

@@ -23,6 +23,9 @@ public final class FaultyDisk implements Disk {
   /** If true, only the creation of state files fails for lack of space. */
   public volatile boolean fullForStateFiles;
 
+  /** Whether every read of a state file fails. */
+  public volatile boolean stateFilesUnreadable;
+
   /** The number of file syncs started. */
   public final AtomicInteger syncs = new AtomicInteger();
 
@@ -38,17 +41,17 @@ public final class FaultyDisk implements Disk {
   @Override
   public Disk.File create(String name) throws IOException {
     checkRoom(full || (fullForStateFiles && ListedFile.isStateFile(name)));
-    return new FaultyFile(disk.create(name));
+    return new FaultyFile(name, disk.create(name));
   }
 
   @Override
   public Disk.File open(String name) throws IOException {
-    return new FaultyFile(disk.open(name));
+    return new FaultyFile(name, disk.open(name));
   }
 
   @Override
   public Disk.File openForWriting(String name) throws IOException {
-    return new FaultyFile(disk.openForWriting(name));
+    return new FaultyFile(name, disk.openForWriting(name));
   }
 
   @Override
@@ -80,7 +83,10 @@ public final class FaultyDisk implements Disk {
   private final class FaultyFile implements Disk.File {
     private final Disk.File file;
 
-    FaultyFile(Disk.File file) {
+    private final String name;
+
+    FaultyFile(String name, Disk.File file) {
+      this.name = name;
       this.file = file;
     }
 
@@ -91,6 +97,9 @@ public final class FaultyDisk implements Disk {
 
     @Override
     public int read(long position, ByteBuffer into) throws IOException {
+      if (stateFilesUnreadable && ListedFile.isStateFile(name)) {
+        throw new IOException("Input/output error");
+      }
       return file.read(position, into);
     }
 

@@ -107,7 +107,7 @@ class ReplicaReplacementTest {
             Map.of(),
             0,
             false,
-            false,
+            null,
             new NodeStatus.Levels(1, Build.current(), Map.of()));
     replacement.joinRequested(
         status,

@@ -122,6 +122,7 @@ final class Digest {
       case Event.SnapshotSent sent -> add(sent.arrived() ? 27 : 28, sent.to(), sent.index());
       case Event.DiskFull full -> add(29, full.spareBytes(), 0);
       case Event.DiskHasRoom room -> add(30, 0, 0);
+      case Event.Stalled stalled -> add(30, stalled.isStalled() ? 2 : 1, 0);
       case Event.Disconnected lost -> add(58, lost.member(), 0);
     }
   }

@@ -82,6 +82,8 @@ final class MessageSamples {
         "SnapshotChunkResponse",
         new SnapshotChunkResponse(1, 2, 3, List.of(new ByteRange(4, 5)), true));
     all.put("SnapshotRequest", new SnapshotRequest(2));
+    all.put("RepairRequest", new PeerMessage.RepairRequest(2, utf8("query")));
+    all.put("RepairResponse", new PeerMessage.RepairResponse(true, utf8("query"), utf8("part")));
     all.put("StateHashes", new PeerMessage.StateHashes(List.of(new StateHash(1000, -2))));
     var hashes = new TreeMap<>(Map.of(1L, -5L, 2L, 6L));
     all.put("StateDiffers", new StateDiffers(new Divergence(3, 4, hashes, 6L)));

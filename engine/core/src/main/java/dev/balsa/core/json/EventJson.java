@@ -43,6 +43,7 @@ public final class EventJson {
       case Event.Persisted persisted -> "persisted";
       case Event.DiskFull full -> "disk-full";
       case Event.DiskHasRoom room -> "disk-has-room";
+      case Event.Stalled stalled -> "stalled";
       case Event.Disconnected lost -> "disconnected";
       case Event.LogRead read -> "log-read";
       case Event.SnapshotTaken taken -> "snapshot-taken";
@@ -87,6 +88,7 @@ public final class EventJson {
       case Event.Persisted persisted -> line.number("sequence", persisted.sequence());
       case Event.DiskFull full -> line.number("spareBytes", full.spareBytes());
       case Event.DiskHasRoom room -> line;
+      case Event.Stalled stalled -> line.bool("stalled", stalled.isStalled());
       case Event.Disconnected lost -> line.number("peer", lost.member());
       case Event.LogRead read -> add(line.number("to", read.to()), read.entries());
       case Event.SnapshotTaken taken -> line.number("index", taken.meta().index());

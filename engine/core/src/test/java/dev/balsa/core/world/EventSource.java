@@ -18,6 +18,7 @@ final class EventSource {
       case Event.Persisted ignored -> 12;
       case Event.DiskFull ignored -> 12;
       case Event.DiskHasRoom ignored -> 12;
+      case Event.Stalled ignored -> 13;
       case Event.LogRead ignored -> 12;
       case Event.SnapshotTaken ignored -> 13;
       case Event.SnapshotReceived ignored -> 13;

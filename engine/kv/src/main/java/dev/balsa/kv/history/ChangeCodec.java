@@ -5,8 +5,7 @@ import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.table.TableCursor;
-import dev.balsa.kv.table.TableWriter;
-import java.io.IOException;
+import dev.balsa.kv.table.TolerantScan.Row;
 import java.nio.ByteBuffer;
 
 /** Converts between a change and an entry of a change table. */
@@ -46,8 +45,8 @@ final class ChangeCodec {
     return (long) ENTRY_BYTES + key.length() + valueLength;
   }
 
-  /** Writes a change. Only its new pair must have a value. */
-  static void write(Change change, TableWriter out) throws IOException {
+  /** Returns the entry of a change. Only its new pair must have a value. */
+  static Row row(Change change) {
     KeyValue before = change.before();
     KeyValue after = change.after();
     ByteWriter payload = new ByteWriter(ENTRY_BYTES + change.key().length());
@@ -58,7 +57,7 @@ final class ChangeCodec {
     if (before != null) {
       write(before, payload.varint(change.revision() - before.modRevision()).varint(before.sub()));
     }
-    out.add(
+    return new Row(
         address(change.revision(), change.sub()),
         change.sizeBytes(),
         payload.written(),
@@ -73,10 +72,13 @@ final class ChangeCodec {
 
   /** Returns the change at a cursor, without values. */
   static Change read(TableCursor entry) {
-    Bytes address = entry.key();
+    return read(entry.key(), entry.payload());
+  }
+
+  static Change read(Bytes address, Bytes payload) {
     long revision = revision(address);
     int sub = sub(address);
-    ByteReader in = new ByteReader("a change", entry.payload());
+    ByteReader in = new ByteReader("a change", payload);
     int kind = in.octet("kind");
     Bytes key = in.bytes("key");
     KeyValue after = (kind & PUTS) == 0 ? null : read(in, key, revision, sub);

@@ -48,11 +48,11 @@ final class ChangeSpill implements FileJob {
       TableWriter writer = table != null ? table : startTable(all, out);
       table = writer;
       Change change = all.get(position++);
-      ChangeCodec.write(change, writer);
+      writer.add(ChangeCodec.row(change));
       bytes += entryBytes(change);
       remainingBytes -= entryBytes(change);
       if (position == tableEnd) {
-        writer.finish();
+        writer.finish(history.compactRevision());
         table = null;
       }
     }
@@ -60,21 +60,27 @@ final class ChangeSpill implements FileJob {
   }
 
   private List<Change> collect() {
-    List<Change> retained = history.stream(coveredRevision + 1).toList();
-    List<Change> all = new ArrayList<>();
-    if (history.compactRevision() > coveredRevision + 1) {
-      pairsInMemory.forEach(pair -> addIfCompacted(pair, all));
-      retained.forEach(change -> addIfCompacted(change.before(), all));
-      all.sort(Comparator.comparingLong(Change::revision).thenComparingInt(Change::sub));
-    }
-    all.addAll(retained);
+    List<Change> all = versionsInMemory(history, pairsInMemory);
     remainingBytes = all.stream().mapToLong(ChangeSpill::entryBytes).sum();
     return all;
   }
 
-  private void addIfCompacted(@Nullable KeyValue pair, List<Change> all) {
+  /** Returns the needed versions that are in no table, in the order of their addresses. */
+  static List<Change> versionsInMemory(History history, Iterable<KeyValue> pairsInMemory) {
+    List<Change> retained = history.stream(history.tablesRevision() + 1).toList();
+    List<Change> all = new ArrayList<>();
+    if (history.compactRevision() > history.tablesRevision() + 1) {
+      pairsInMemory.forEach(pair -> addIfCompacted(history, pair, all));
+      retained.forEach(change -> addIfCompacted(history, change.before(), all));
+      all.sort(Comparator.comparingLong(Change::revision).thenComparingInt(Change::sub));
+    }
+    all.addAll(retained);
+    return all;
+  }
+
+  private static void addIfCompacted(History history, @Nullable KeyValue pair, List<Change> all) {
     if (pair != null
-        && pair.modRevision() > coveredRevision
+        && pair.modRevision() > history.tablesRevision()
         && pair.modRevision() < history.compactRevision()) {
       all.add(new Change(pair.modRevision(), pair.sub(), pair.key(), null, pair));
     }

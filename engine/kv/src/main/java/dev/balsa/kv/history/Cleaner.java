@@ -9,7 +9,9 @@ import dev.balsa.node.FileJob;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,18 +69,20 @@ public final class Cleaner {
     if (job instanceof CleaningRound round) {
       adopt(round);
     }
-    List<Table> tables = durable.tables().all();
-    if (!plans.isEmpty()) {
-      String input = plans.element().replaced().getFirst();
-      if (tables.stream().noneMatch(table -> table.fileName().equals(input))) {
-        plans.remove();
-      } else if (job instanceof TableCopy && durable.compactRevision() > plannedRevision) {
-        // The copy failed. If the disk is full, a new round may find tables to drop instead.
-        plans.clear();
-      }
+    Set<String> names =
+        durable.tables().all().stream().map(Table::fileName).collect(Collectors.toSet());
+    // A plan's input is gone if the plan has been carried out, or if the input has been rebuilt.
+    if (!plans.removeIf(plan -> !names.containsAll(plan.replaced()))
+        && job instanceof TableCopy
+        && durable.compactRevision() > plannedRevision) {
+      // The copy failed. If the disk is full, a new round may find tables to drop instead.
+      plans.clear();
     }
-    job = plans.isEmpty() ? round(durable, pairBytes, pairs) : copy(plans.element());
-    job = job != null ? job : join(durable.tables().spans());
+    job =
+        plans.isEmpty()
+            ? round(durable, pairBytes, pairs)
+            : new TableCopy(plans.element(), plannedRevision, settings);
+    job = job != null ? job : join(durable);
     return job;
   }
 
@@ -120,7 +124,8 @@ public final class Cleaner {
   }
 
   /** Joins the smallest two neighbors if there are too many tables. */
-  private @Nullable FileJob join(List<TableSpan> spans) {
+  private @Nullable FileJob join(History durable) {
+    List<TableSpan> spans = durable.tables().spans();
     if (spans.size() <= settings.changeTablesMax()) {
       return null;
     }
@@ -136,11 +141,9 @@ public final class Cleaner {
     if (best == 0) {
       return null;
     }
-    return copy(
-        Plan.of(List.of(new Source(spans.get(best - 1), null), new Source(spans.get(best), null))));
-  }
-
-  private FileJob copy(Plan plan) {
-    return new TableCopy(plan, settings);
+    return new TableCopy(
+        Plan.of(List.of(new Source(spans.get(best - 1), null), new Source(spans.get(best), null))),
+        durable.compactRevision(),
+        settings);
   }
 }

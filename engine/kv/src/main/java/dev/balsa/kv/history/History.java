@@ -287,6 +287,22 @@ public final class History {
   }
 
   /**
+   * Returns the job that replaces a damaged change table of this history, which must be durable, or
+   * null if the file is not one of its change tables.
+   */
+  public @Nullable FileJob rebuild(String fileName, TableSettings settings) {
+    for (TableSpan span : tables().spans()) {
+      if (span.table().fileName().equals(fileName)) {
+        return new TableRebuild(span, compactRevision(), settings);
+      }
+    }
+    // A table without a span lies within another one.
+    return tables().all().stream().anyMatch(table -> table.fileName().equals(fileName))
+        ? new TableCopy(new TableCopy.Plan(List.of(), List.of(fileName)), 0, settings)
+        : null;
+  }
+
+  /**
    * Returns this history without the memory of the changes that a spill has written. Reads no
    * table.
    *

@@ -39,13 +39,16 @@ final class TableCopy implements FileJob {
   }
 
   private final Plan plan;
+  private final long compactRevision;
   private final TableSettings settings;
   private long remainingBytes;
   private @Nullable TableWriter writer;
   private int index;
   private @Nullable TableCursor entry;
 
-  TableCopy(Plan plan, TableSettings settings) {
+  /** Creates a job whose plan was made for a state with at most the given compaction revision. */
+  TableCopy(Plan plan, long compactRevision, TableSettings settings) {
+    this.compactRevision = compactRevision;
     this.plan = plan;
     this.settings = settings;
     this.remainingBytes = plan.sources.stream().mapToLong(Source::sizeBytes).sum();
@@ -65,7 +68,7 @@ final class TableCopy implements FileJob {
     }
     for (long bytes = 0; bytes < settings.stepBytes(); ) {
       if (index == sources.size()) {
-        writer.finish();
+        writer.finish(compactRevision);
         return false;
       }
       Source source = sources.get(index);

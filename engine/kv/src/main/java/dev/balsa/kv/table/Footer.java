@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param root the root block
  * @param count the number of entries
  * @param weight the sum of their weights
+ * @param compactRevision see {@link Table#compactRevision}
  */
-record Footer(Pointer root, long count, long weight) {
-  static final int BYTES = 44;
+record Footer(Pointer root, long count, long weight, long compactRevision) {
+  static final int BYTES = 52;
 
   /** "balsatb" and the format version. */
   private static final long MAGIC = 0x62616c7361746201L;
@@ -22,7 +23,7 @@ record Footer(Pointer root, long count, long weight) {
   byte[] encode(String name) {
     ByteBuffer out = ByteBuffer.allocate(BYTES).putLong(MAGIC);
     out.putLong(root.offset()).putInt(root.length()).putInt(root.crc());
-    out.putLong(count).putLong(weight);
+    out.putLong(count).putLong(weight).putLong(compactRevision);
     return out.putInt(crc(name, out.array())).array();
   }
 
@@ -33,7 +34,7 @@ record Footer(Pointer root, long count, long weight) {
       return null;
     }
     Pointer root = new Pointer(in.getLong(), in.getInt(), in.getInt());
-    return new Footer(root, in.getLong(), in.getLong());
+    return new Footer(root, in.getLong(), in.getLong(), in.getLong());
   }
 
   private static int crc(String name, byte[] footer) {

@@ -58,6 +58,14 @@ public final class Table {
     return footer().count();
   }
 
+  /**
+   * Returns the compaction revision of the state for which a change table was written. The table
+   * has every version in its range that a state with this or a later compaction revision needs.
+   */
+  public long compactRevision() {
+    return footer().compactRevision();
+  }
+
   /** Returns the sum of all weights. */
   public long weight() {
     return footer().weight();

@@ -66,6 +66,15 @@ public final class TableWriter {
   }
 
   /**
+   * Appends an entry.
+   *
+   * @throws IOException if the file cannot be written
+   */
+  public void add(TolerantScan.Row row) throws IOException {
+    add(row.key(), row.weight(), row.payload(), row.value());
+  }
+
+  /**
    * Appends an entry that has a revision, by which {@link Table#cursor(Bytes, long)} skips blocks.
    *
    * @throws IOException if the file cannot be written
@@ -102,13 +111,25 @@ public final class TableWriter {
    * @throws IOException if the file cannot be written
    */
   public void finish() throws IOException {
+    finish(0);
+  }
+
+  /**
+   * Like {@link #finish()}, for a change table.
+   *
+   * @param compactRevision see {@link Table#compactRevision}
+   * @throws IOException if the file cannot be written
+   */
+  public void finish(long compactRevision) throws IOException {
     int level = 0;
     for (; level < levels.size() - 1; level++) {
       flush(level, Bytes.EMPTY);
     }
     Level root = levels.get(level);
     Pointer pointer = write(root.block.build(level));
-    out.write(new Footer(pointer, root.leafEntries, root.block.weight()).encode(name.toString()));
+    out.write(
+        new Footer(pointer, root.leafEntries, root.block.weight(), compactRevision)
+            .encode(name.toString()));
     out.close();
   }
 

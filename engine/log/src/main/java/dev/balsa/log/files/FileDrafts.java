@@ -48,6 +48,7 @@ public final class FileDrafts implements NewFiles, Closeable {
    * Makes the contents of all files durable, and returns them for a {@link FileList}.
    *
    * @throws IOException if an I/O error occurs, now or in an earlier write
+   * @throws CorruptFileException if a file cannot be read back; a write may throw it too
    */
   public List<ListedFile> finish() throws IOException {
     List<ListedFile> files = new ArrayList<>();
@@ -143,7 +144,12 @@ public final class FileDrafts implements NewFiles, Closeable {
     private void syncAndVerify() throws IOException {
       file.sync();
       for (long at = syncedPosition; at < position; at += buffer.capacity()) {
-        file.read(at, buffer.limit((int) Math.min(buffer.capacity(), position - at)));
+        try {
+          file.read(at, buffer.limit((int) Math.min(buffer.capacity(), position - at)));
+        } catch (IOException e) {
+          // Unlike a failed write or sync, this leaves no doubt about other files.
+          throw CorruptFileException.readFailed(name, at, e);
+        }
         readBack.update(buffer.flip());
         buffer.clear();
       }

@@ -238,10 +238,12 @@ public final class IncomingFiles {
       if (partial.drafts.finish().getFirst().checksum() != file.checksum()) {
         throw new CorruptSnapshotException(file.fileName(), 0, "it does not match its checksum");
       }
-    } catch (CorruptSnapshotException corrupt) {
+    } catch (CorruptSnapshotException | CorruptFileException corrupt) {
       partials.remove(file.name());
       partial.drafts.close();
-      throw corrupt;
+      throw corrupt instanceof CorruptSnapshotException mismatch
+          ? mismatch
+          : new CorruptSnapshotException(file.fileName(), 0, "it cannot be read back");
     }
     disk.rename(ListedFile.fileName(partial.temporaryName), file.fileName());
     if (directory.isListed(file.name())) {

@@ -36,6 +36,7 @@ public final class StateDirectory implements AutoCloseable {
     private final String name;
     private int pins;
     private long idleSinceNanos;
+    private @Nullable ListedFile entry;
     private volatile long sizeBytes;
     private volatile boolean used = true;
     private volatile boolean deleted;
@@ -92,7 +93,7 @@ public final class StateDirectory implements AutoCloseable {
     List<Tracked> files;
     synchronized (deleting) {
       synchronized (lock) {
-        files = names.stream().map(this::track).toList();
+        files = names.stream().map(name -> track(name)).toList();
         files.forEach(file -> file.pins++);
       }
     }
@@ -101,6 +102,13 @@ public final class StateDirectory implements AutoCloseable {
 
   private Tracked track(String name) {
     return tracked.computeIfAbsent(name, Tracked::new);
+  }
+
+  private Tracked track(ListedFile entry) {
+    Tracked file = track(entry.name());
+    file.entry = entry;
+    file.sizeBytes = entry.sizeBytes();
+    return file;
   }
 
   private StateFiles.Pin once(Runnable release) {
@@ -125,7 +133,7 @@ public final class StateDirectory implements AutoCloseable {
   public void setListed(FileList list) {
     synchronized (lock) {
       listed.forEach(name -> track(name).used = true);
-      list.files().forEach(file -> track(file.name()).sizeBytes = file.sizeBytes());
+      list.files().forEach(this::track);
       listed = new HashSet<>(list.names());
     }
   }
@@ -256,7 +264,7 @@ public final class StateDirectory implements AutoCloseable {
     }
   }
 
-  /** Sets the action that runs, on any thread, when a file is first found to be corrupt. */
+  /** Sets the action that runs, on any thread, when {@link #corruptFiles} has changed. */
   public void onCorruption(Runnable action) {
     onCorruption = action;
   }
@@ -268,27 +276,45 @@ public final class StateDirectory implements AutoCloseable {
 
   /** Like {@link #report(String, String)}, for an exception that a state machine has thrown. */
   public void report(CorruptFileException error) {
-    boolean first;
+    boolean isNews;
     synchronized (lock) {
-      first = tracked.containsKey(error.name()) && corrupt.putIfAbsent(error.name(), error) == null;
+      CorruptFileException known = corrupt.get(error.name());
+      isNews =
+          tracked.containsKey(error.name())
+              && (known == null || known.evidence().compareTo(error.evidence()) < 0);
+      if (isNews) {
+        corrupt.put(error.name(), error);
+      }
     }
-    if (first) {
+    if (isNews) {
       onCorruption.run();
     }
   }
 
-  /** Returns the errors of the files that are known to be corrupt, ordered by name. */
+  /** Returns the entry with which a file was last listed or opened, or null if there is none. */
+  @Nullable ListedFile entry(String name) {
+    synchronized (lock) {
+      Tracked file = tracked.get(name);
+      return file == null ? null : file.entry;
+    }
+  }
+
+  /** Returns the errors of the files that are corrupt or have failed a read, ordered by name. */
   public List<CorruptFileException> corruptFiles() {
     synchronized (lock) {
       return List.copyOf(corrupt.values());
     }
   }
 
-  /** Records that an intact copy has replaced a file on the disk. */
+  /** Records that a file is intact, because it was verified or replaced with another copy. */
   public void repaired(String name) {
     openFiles.invalidate(ListedFile.fileName(name));
+    boolean wasCorrupt;
     synchronized (lock) {
-      corrupt.remove(name);
+      wasCorrupt = corrupt.remove(name) != null;
+    }
+    if (wasCorrupt) {
+      onCorruption.run();
     }
   }
 
@@ -306,9 +332,7 @@ public final class StateDirectory implements AutoCloseable {
     private View(FileList list) {
       names = list.names();
       for (ListedFile each : list.files()) {
-        Tracked file = track(each.name());
-        file.sizeBytes = each.sizeBytes();
-        files.put(each.name(), file);
+        files.put(each.name(), track(each));
       }
     }
 
@@ -337,26 +361,35 @@ public final class StateDirectory implements AutoCloseable {
       ReadTimer timing = timer;
       timing = timing != null && timing.thread().equals(Thread.currentThread()) ? timing : null;
       long startNanos = timing == null ? 0 : timing.clock().getAsLong();
-      String problem = file.deleted ? "it is missing" : tryRead(name, position, into);
+      CorruptFileException problem =
+          file.deleted
+              ? new CorruptFileException(name, "it is missing")
+              : tryRead(name, position, into);
       if (timing != null) {
         timing.observer().accept(timing.clock().getAsLong() - startNanos);
       }
       if (problem != null) {
-        throw file.deleted ? new DeletedFileException(name) : corrupt(name, problem);
+        if (file.deleted) {
+          throw new DeletedFileException(name);
+        }
+        report(problem);
+        throw problem;
       }
     }
 
-    private @Nullable String tryRead(String name, long position, ByteBuffer into) {
+    private @Nullable CorruptFileException tryRead(String name, long position, ByteBuffer into) {
       long end = position + into.remaining();
       try {
         openFiles.read(ListedFile.fileName(name), position, into);
-        return into.hasRemaining() ? "it ends before byte " + end : null;
+        return into.hasRemaining()
+            ? new CorruptFileException(name, "it ends before byte " + end)
+            : null;
       } catch (NoSuchFileException missing) {
-        return "it is missing";
+        return new CorruptFileException(name, "it is missing");
       } catch (DiskFullException outOfDescriptors) {
         throw new UncheckedIOException(outOfDescriptors);
       } catch (IOException e) {
-        return "it cannot be read at byte " + position + ": " + e.getMessage();
+        return CorruptFileException.readFailed(name, position, e);
       }
     }
 

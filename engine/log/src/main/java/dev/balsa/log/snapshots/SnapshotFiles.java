@@ -7,6 +7,7 @@ import dev.balsa.log.DiskFullException;
 import dev.balsa.log.disk.SpaceClaim;
 import dev.balsa.log.files.FileDrafts;
 import dev.balsa.log.files.FileList;
+import dev.balsa.log.files.FileRecheck;
 import dev.balsa.log.files.FileScrub;
 import dev.balsa.log.files.IncomingFiles;
 import dev.balsa.log.files.ListedFile;
@@ -53,6 +54,11 @@ public final class SnapshotFiles {
   /** Returns a scrub of the listed files. */
   public FileScrub scrub() {
     return new FileScrub(disk, directory);
+  }
+
+  /** Returns a verifier of the reported files; see {@link FileRecheck#FileRecheck}. */
+  public FileRecheck recheck(long intervalNanos) {
+    return new FileRecheck(disk, directory, intervalNanos);
   }
 
   /** Pins the files of the latest snapshot. */

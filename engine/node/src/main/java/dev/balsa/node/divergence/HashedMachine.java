@@ -55,11 +55,12 @@ public final class HashedMachine implements StateMachine {
 
   @Override
   public Bytes apply(Entry entry) {
+    Bytes result = Objects.requireNonNullElse(machine.apply(entry), Bytes.EMPTY);
     long boundary = (entry.index() - 1) / every * every;
     if (boundary > 0 && lastIndex <= boundary) {
       hashes.add(new StateHash(boundary, hash));
     }
-    Bytes result = Objects.requireNonNullElse(machine.apply(entry), Bytes.EMPTY);
+
     hash = mixed(mixed(mixed(hash, entry.index()), entry.payload()), result);
     lastIndex = entry.index();
     return result;

@@ -11,17 +11,21 @@ import dev.balsa.node.FileState;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.StateMachine;
-import dev.balsa.node.turns.ApplierMessage;
 import dev.balsa.node.turns.FileTask;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.NodeContext;
 import dev.balsa.node.turns.SnapshotterMessage;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +50,9 @@ public final class AppliedFiles {
    */
   private record Started(FileJob job, long retryNanos) {}
 
+  /** The files after a job. */
+  private record Result(FileJob job, PinnedFiles files) {}
+
   private final StateMachine machine;
   private final @Nullable FileState state;
   private final SnapshotFiles snapshotFiles;
@@ -56,10 +63,16 @@ public final class AppliedFiles {
   private final List<Started> jobs = new ArrayList<>();
   private final List<CompletableFuture<?>> closers = new ArrayList<>();
 
-  /** Earlier lists that the state machine may still read, because it failed to switch from them. */
-  private final List<PinnedFiles> replaced = new ArrayList<>();
+  /**
+   * The results to which the state machine has not switched yet, because it could not read them.
+   */
+  private final Queue<Result> unused = new ArrayDeque<>();
 
-  private final AtomicBoolean mayBeCorrupt = new AtomicBoolean();
+  /** The last job that was started for each damaged file in use. */
+  private final Map<String, FileJob> rebuilds = new TreeMap<>();
+
+  private final Set<String> failedRebuilds = new TreeSet<>();
+
   private final AtomicLong pauses = new AtomicLong();
   private volatile PinnedFiles inUse;
   private FileTask.Scope scope = new FileTask.Scope(FileList.EMPTY);
@@ -83,18 +96,13 @@ public final class AppliedFiles {
     this.clock = context.clock();
     this.snapshotDelayNanos = settings.snapshotDelayMillis() * 1_000_000L;
     this.inUse = PinnedFiles.pin(directory, FileList.EMPTY);
-    Mailbox<ApplierMessage> applier = context.mailboxes().applier();
-    AtomicBoolean found = mayBeCorrupt;
-    directory.onCorruption(() -> {
-      found.set(true);
-      applier.add(ApplierMessage.CorruptionFound.INSTANCE);
-    });
   }
 
   /**
    * Abandons all jobs, and restores the state machine from a snapshot.
    *
-   * @throws CorruptFileException if one of its files is corrupt; no job starts until the next call
+   * @throws CorruptFileException if a file that it needs cannot be read; no job starts until the
+   *     next call
    */
   public void restore(SnapshotReader reader) throws IOException {
     if (state == null) {
@@ -106,11 +114,9 @@ public final class AppliedFiles {
     }
     abandonJobs();
     FileList list = reader.files().list();
-    rejectIfCorrupt(list);
     state.open(reader.files().files());
     machine.restore(reader.content());
     inUse.close();
-    releaseReplaced();
     inUse = new PinnedFiles(list, reader.files().files(), reader.files().files().pin());
     scope = new FileTask.Scope(list);
     durableIndex = reader.meta().index();
@@ -121,6 +127,11 @@ public final class AppliedFiles {
   public void abandonJobs() {
     scope.abandon();
     jobs.clear();
+    rebuilds.clear();
+    failedRebuilds.clear();
+    while (!unused.isEmpty()) {
+      unused.remove().files().close();
+    }
     spill = null;
     frozenIndex = 0;
     maintenanceNanos = NEVER;
@@ -130,15 +141,7 @@ public final class AppliedFiles {
     releaseClosers();
   }
 
-  private void rejectIfCorrupt(FileList list) {
-    for (CorruptFileException corrupt : directory.corruptFiles()) {
-      if (list.names().contains(corrupt.name())) {
-        throw corrupt;
-      }
-    }
-  }
-
-  /** Passes the result of a job to the state machine. */
+  /** Records the end of a job. A result takes effect in {@link #useResults}. */
   @SuppressWarnings("ReferenceEquality") // Jobs are identified by reference.
   public void ended(FileTask task, @Nullable PinnedFiles result) {
     if (task.scope().isAbandoned()) {
@@ -147,43 +150,96 @@ public final class AppliedFiles {
       }
       return;
     }
-    boolean wasSpill = task == spill;
-    spill = wasSpill ? null : spill;
-    jobs.removeIf(started -> started.job() == task.job());
     if (result != null) {
-      replaced.add(inUse);
-      inUse = result;
-      Objects.requireNonNull(state).use(result.files(), task.job());
-      releaseReplaced();
-      // A new file may have been reported before it was in use.
-      mayBeCorrupt.set(true);
-      durableIndex = wasSpill ? frozenIndex : durableIndex;
-      maintenanceNanos = clock.nanos();
-    } else if (wasSpill) {
+      unused.add(new Result(task.job(), result));
+    } else if (task == spill) {
+      spill = null;
       snapshotFailed(CHECK_NANOS);
     } else {
+      jobs.removeIf(started -> started.job() == task.job());
       jobs.add(new Started(task.job(), clock.nanos() + RETRY_NANOS));
+      rebuilds.forEach((name, job) -> {
+        if (job == task.job()) {
+          failedRebuilds.add(name);
+        }
+      });
     }
   }
 
-  private void releaseReplaced() {
-    replaced.forEach(PinnedFiles::close);
-    replaced.clear();
+  /**
+   * Passes the results of jobs to the state machine.
+   *
+   * @throws CorruptFileException if it cannot read one of them; the next call tries again
+   */
+  @SuppressWarnings("ReferenceEquality") // Jobs are identified by reference.
+  public void useResults() {
+    while (!unused.isEmpty()) {
+      Result result = unused.element();
+      Objects.requireNonNull(state).use(result.files().files(), result.job());
+      inUse.close();
+      inUse = unused.remove().files();
+      if (spill != null && spill.job() == result.job()) {
+        spill = null;
+        durableIndex = frozenIndex;
+      }
+      jobs.removeIf(started -> started.job() == result.job());
+      rebuilds.keySet().removeIf(name -> !uses(name));
+      failedRebuilds.removeIf(name -> !uses(name));
+      maintenanceNanos = clock.nanos();
+    }
+  }
+
+  /** Returns whether the state machine uses a file. */
+  public boolean uses(String name) {
+    return inUse.list().names().contains(name);
+  }
+
+  /**
+   * Starts to rebuild a damaged file, unless such a job is running or has recently failed.
+   *
+   * @param others the other members; at least one
+   * @return false if the file cannot be rebuilt, or if an attempt has failed
+   */
+  public boolean rebuild(String name, List<Long> others) {
+    if (state == null || scope.isAbandoned() || !uses(name)) {
+      return false;
+    }
+    jobs.removeIf(started -> started.retryNanos() <= clock.nanos());
+    if (jobs.stream().noneMatch(started -> started.job().equals(rebuilds.get(name)))) {
+      FileJob job = state.rebuild(name);
+      if (job == null) {
+        return false;
+      }
+      if (jobs.size() < 2 * JOBS_MAX) {
+        rebuilds.put(name, job);
+        start(job, others);
+      }
+    }
+    return !failedRebuilds.contains(name);
+  }
+
+  /** Tells the state machine that its files are readable again. */
+  public void recovered() {
+    if (state != null && !scope.isAbandoned()) {
+      state.recovered();
+    }
+  }
+
+  private void start(FileJob job, List<Long> others) {
+    jobs.add(new Started(job, NEVER));
+    snapshotter.add(new SnapshotterMessage.Maintain(task(job, false), others));
   }
 
   /**
    * Starts the maintenance that is due.
    *
    * @return the number of jobs started
-   * @throws CorruptFileException if any thread has found a file in use to be corrupt
    */
   public int step(long nowNanos) {
     if (state == null || scope.isAbandoned()) {
       return 0;
     }
-    if (mayBeCorrupt.getAndSet(false)) {
-      rejectIfCorrupt(inUse.list());
-    }
+
     if (durableIndex >= closeIndex) {
       releaseClosers();
     }
@@ -198,8 +254,7 @@ public final class AppliedFiles {
       if (job == null) {
         break;
       }
-      jobs.add(new Started(job, NEVER));
-      snapshotter.add(new SnapshotterMessage.Maintain(task(job, false)));
+      start(job, List.of());
     }
     return jobs.size() - before;
   }

@@ -11,9 +11,12 @@ import dev.balsa.log.files.StateDirectory;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotFiles;
 import dev.balsa.node.NodeSettings;
+import dev.balsa.node.PeerMessage;
+import dev.balsa.node.Transport;
 import dev.balsa.node.turns.ApplierMessage;
 import dev.balsa.node.turns.FileTask;
 import dev.balsa.node.turns.Mailbox;
+import dev.balsa.node.turns.NodeContext;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,14 +42,16 @@ public final class FileJobs {
   private static final long CHECK_NANOS_MIN = 100_000_000L;
   private static final long CHECK_NANOS_MAX = 1_000_000_000L;
 
-  private static final class Running {
+  private final class Running {
     private final FileTask task;
     private final FileDrafts drafts;
+    private final PartFetch parts;
     private @Nullable List<ListedFile> output;
 
-    private Running(FileTask task, FileDrafts drafts) {
+    private Running(FileTask task, FileDrafts drafts, List<Long> others) {
       this.task = task;
       this.drafts = drafts;
+      this.parts = new PartFetch(task.job(), others, transport, answerNanos);
     }
   }
 
@@ -54,6 +59,8 @@ public final class FileJobs {
   private final SnapshotFiles files;
   private final StateDirectory directory;
   private final Mailbox<ApplierMessage> applier;
+  private final Transport transport;
+  private final long answerNanos;
   private final long idleNanos;
   private final List<Running> maintenance = new ArrayList<>();
   private @Nullable Running spill;
@@ -65,24 +72,36 @@ public final class FileJobs {
   private boolean wasFull;
   private boolean spillWentLast;
 
-  /** Creates a runner without jobs. */
-  public FileJobs(SegmentedLog log, NodeSettings.Files settings, Mailbox<ApplierMessage> applier) {
+  /**
+   * Creates a runner without jobs.
+   *
+   * @param answerNanos how long a job waits for another member's answer
+   */
+  public FileJobs(
+      SegmentedLog log, NodeSettings.Files settings, NodeContext context, long answerNanos) {
     this.log = log;
     this.files = log.snapshots().files();
     this.directory = files.directory();
-    this.applier = applier;
+    this.applier = context.mailboxes().applier();
+    this.transport = context.transport();
+    this.answerNanos = answerNanos;
     this.idleNanos = settings.deleteAfterMillis() * 1_000_000L;
   }
 
-  /** Adds a maintenance job. */
-  public void start(FileTask task) {
-    maintenance.add(new Running(task, files.newFiles(false)));
+  /** Adds a maintenance job, which may send queries to the given members. */
+  public void start(FileTask task, List<Long> others) {
+    maintenance.add(new Running(task, files.newFiles(false), others));
+  }
+
+  /** Passes another member's answer to the job that waits for it. */
+  public void answered(long from, PeerMessage.RepairResponse response, long nowNanos) {
+    maintenance.forEach(job -> job.parts.answered(from, response, nowNanos));
   }
 
   /** Adds the job of a snapshot. There must be no other. */
   public void startSpill(FileTask task, boolean mayUseReserve) {
     spillWentLast = false;
-    spill = new Running(task, files.newFiles(mayUseReserve));
+    spill = new Running(task, files.newFiles(mayUseReserve), List.of());
   }
 
   /** Returns whether a spill has started, and has neither failed nor {@link #endSpill ended}. */
@@ -122,24 +141,26 @@ public final class FileJobs {
    * @return 0 if there was nothing to do
    */
   public int step(long nowNanos) throws IOException {
+    maintenance.forEach(job -> job.parts.expire(nowNanos));
     Running next = next();
     if (next != null) {
-      step(next);
+      step(next, nowNanos);
     }
     return (next == null ? 0 : 1) + deleteUnused(nowNanos);
   }
 
   private @Nullable Running next() {
     // If spills always went first, continuous writes would starve cleaning and fill the disk.
-    if (spill != null && spilled == null && (!spillWentLast || maintenance.isEmpty())) {
-      return spill;
-    }
-    return maintenance.isEmpty()
-        ? null
-        : maintenance.stream()
-            .filter(job -> job.output == null || spilled == null)
-            .min(Comparator.comparingLong(FileJobs::remainingBytes))
-            .orElse(null);
+    Running shortest =
+        maintenance.isEmpty()
+            ? null
+            : maintenance.stream()
+                .filter(job -> job.output == null ? !job.parts.isWaiting() : spilled == null)
+                .min(Comparator.comparingLong(FileJobs::remainingBytes))
+                .orElse(null);
+    return spill != null && spilled == null && (!spillWentLast || shortest == null)
+        ? spill
+        : shortest;
   }
 
   private static long remainingBytes(Running job) {
@@ -148,12 +169,13 @@ public final class FileJobs {
   }
 
   @SuppressWarnings("ReferenceEquality") // There is one object for each job.
-  private void step(Running job) throws IOException {
+  private void step(Running job, long nowNanos) throws IOException {
     spillWentLast = job == spill;
     PinnedFiles result = null;
     try {
-      if (!job.task.scope().isAbandoned() && job.output == null) {
+      if (!job.task.scope().isAbandoned() && !job.parts.hasFailed() && job.output == null) {
         if (job.task.job().step(job.drafts)) {
+          job.parts.stepped(nowNanos);
           return;
         }
         job.output = job.drafts.finish();
@@ -187,7 +209,7 @@ public final class FileJobs {
   private @Nullable PinnedFiles result(Running job, boolean isSpill) throws IOException {
     FileList before = job.task.scope().list();
     // Only this thread deletes obsolete files, so those of a live scope remain during this call.
-    if (job.task.scope().isAbandoned()) {
+    if (job.task.scope().isAbandoned() || job.parts.hasFailed()) {
       return null;
     }
     List<String> replaced = job.task.job().replaced();
@@ -242,9 +264,13 @@ public final class FileJobs {
     return next() != null;
   }
 
-  /** Returns the time of the next search for files to delete. */
+  /** Returns the time of the next search for files to delete, or at which an answer is overdue. */
   public long deadlineNanos(long nowNanos) {
-    return directory.hasUnlisted() ? Math.max(nowNanos, deleteNanos) : Long.MAX_VALUE;
+    long deadline = directory.hasUnlisted() ? Math.max(nowNanos, deleteNanos) : Long.MAX_VALUE;
+    for (Running job : maintenance) {
+      deadline = Math.min(deadline, job.parts.deadlineNanos());
+    }
+    return deadline;
   }
 
   /** Abandons all jobs and deletes their output. The snapshot's writer must have stopped. */

@@ -3,6 +3,7 @@ package dev.balsa.node.sessions;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Entry;
+import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.node.CommandClass;
 import dev.balsa.node.FileState;
 import dev.balsa.node.FrozenState;
@@ -45,6 +46,9 @@ public final class Sessions implements StateMachine {
   private SessionTable table = new SessionTable();
   private SessionTable remote = new SessionTable();
   private volatile RemoteStatus remoteStatus = new RemoteStatus(0, 0, 0);
+
+  /** The session of a command that could not read a file, and that the member will repeat. */
+  private @Nullable Session interrupted;
 
   /** Wraps a state machine. No sessions are open initially. */
   public Sessions(StateMachine machine) {
@@ -138,9 +142,15 @@ public final class Sessions implements StateMachine {
 
   private Bytes once(Entry entry, SessionCommand.Numbered command) {
     SessionTable sessions = tableOf(command.session());
+    // Each use advances the log time, so a repeated command must not use its session again.
     Session session =
-        sessions.use(
-            entry.index(), command.session(), command.acknowledgedBelow(), command.elapsedMillis());
+        interrupted != null
+            ? interrupted
+            : sessions.use(
+                entry.index(),
+                command.session(),
+                command.acknowledgedBelow(),
+                command.elapsedMillis());
     if (session == null) {
       return new Rejected(Reason.EXPIRED).encode();
     }
@@ -159,7 +169,14 @@ public final class Sessions implements StateMachine {
     if (full != null) {
       return new Rejected(full).encode();
     }
-    Bytes result = applied(entry, command.command());
+    Bytes result;
+    interrupted = null;
+    try {
+      result = applied(entry, command.command());
+    } catch (CorruptFileException e) {
+      interrupted = session;
+      throw e;
+    }
     sessions.keep(session, command.number(), result);
     return new Done(result, false).encode();
   }
@@ -249,6 +266,7 @@ public final class Sessions implements StateMachine {
     machine.restore(
         wrapped ? snapshot : new SequenceInputStream(new ByteArrayInputStream(head), snapshot));
     table = restored;
+    interrupted = null;
     remote = restoredRemote;
     publishRemoteStatus();
   }

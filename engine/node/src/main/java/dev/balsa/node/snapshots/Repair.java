@@ -1,98 +1,157 @@
 package dev.balsa.node.snapshots;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.core.CoreStatus;
-import dev.balsa.core.HardState;
-import dev.balsa.core.RoleName;
+import dev.balsa.core.Event;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.files.CorruptFileException.Evidence;
 import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.files.StateDirectory;
 import dev.balsa.log.snapshots.Snapshots;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
+import dev.balsa.node.RepairStatus;
+import dev.balsa.node.RepairStatus.Phase;
 import dev.balsa.node.RequestException.NotDone;
+import dev.balsa.node.files.AppliedFiles;
+import dev.balsa.node.turns.ApplierMessage;
+import dev.balsa.node.turns.ConsensusMessage;
+import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.NodeContext;
-import dev.balsa.node.turns.Quota;
-import dev.balsa.node.turns.Request;
 import dev.balsa.node.turns.SnapshotterMessage;
 import java.io.UncheckedIOException;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces a state that has a corrupt or missing file with another member's snapshot. Meanwhile,
- * the applier does not use the state machine. The log and the vote are intact, so the member keeps
- * its ID and continues to vote and acknowledge entries. Confined to the applier's thread.
+ * Decides what a member does about state files that it cannot read. Confined to the applier's
+ * thread.
+ *
+ * <p>The log and the vote are intact, so the member keeps its ID, votes and stores entries. It also
+ * applies entries and serves reads, except for those that need a damaged part. It tries three
+ * remedies, each only if the previous one has not helped:
+ *
+ * <ol>
+ *   <li>It reads the file again, and never stops doing so. This needs no other member.
+ *   <li>It {@linkplain dev.balsa.node.FileState#rebuild rebuilds} the file with parts from other
+ *       members, which may have damage in other places.
+ *   <li>It restores the snapshot of a member without damage. The snapshot must include every
+ *       applied entry, or clients would see the state go back, so the member stops applying
+ *       entries, but only while some member says that it can send one.
+ * </ol>
  */
 public final class Repair {
-  /*
-   * A command that reads a corrupt file may stop halfway, so a repair always ends with a restore.
-   * The snapshot must include every applied entry, or clients would see the state go back.
-   */
   private static final System.Logger LOGGER = AsyncLogger.of(Repair.class);
+
+  /** The delay before a blocked applier tries again doubles from this fraction of the interval. */
+  private static final int FIRST_DELAYS_PER_INTERVAL = 64;
+
+  /** A sole member whose applier needs corrupt data stops after this many intervals. */
+  private static final int INTERVALS_BEFORE_STOP = 2;
+
+  /** If rebuilt files do not unblock the applier for this long, a snapshot may. */
+  private static final int INTERVALS_BEFORE_SNAPSHOT = 30;
 
   private final long self;
   private final Snapshots snapshots;
   private final StateDirectory directory;
-  private final Supplier<CoreStatus> status;
+  private final AppliedFiles files;
+  private final Supplier<CoreStatus> core;
   private final NodeContext context;
-  private final long retryNanos;
-  private final Quota transfers = new Quota(1);
-  private volatile @Nullable CorruptFileException cause;
-  private long nextNanos;
+  private final long intervalNanos;
+  private final long silenceNanos;
+
+  /** The members that can send a snapshot, and when they last said so. */
+  private final Map<Long, Long> sources = new TreeMap<>();
+
+  /** The error that keeps the applier from making progress, if any. */
+  private @Nullable CorruptFileException blocker;
+
+  private long blockedNanos;
+  private long retryNanos;
+  private long requestNanos;
+  private int reportedFiles;
+  private volatile @Nullable RepairStatus status;
 
   /**
    * Creates an inactive repair.
    *
-   * @param status supplies the core's current status
+   * @param core supplies the core's current status
    */
   public Repair(
       NodeSettings settings,
       Snapshots snapshots,
-      Supplier<CoreStatus> status,
+      AppliedFiles files,
+      Supplier<CoreStatus> core,
       NodeContext context) {
     this.self = settings.member();
     this.snapshots = snapshots;
     this.directory = snapshots.files().directory();
-    this.status = status;
+    this.files = files;
+    this.core = core;
     this.context = context;
-    this.retryNanos = settings.snapshots().sending().resendMillis() * 1_000_000L;
+    this.intervalNanos = settings.snapshots().sending().resendMillis() * 1_000_000L;
+    this.silenceNanos = intervalNanos + settings.snapshots().sending().stallMillis() * 1_000_000L;
+    Mailbox<ApplierMessage> applier = context.mailboxes().applier();
+    Mailbox<SnapshotterMessage> snapshotter = context.mailboxes().snapshotter();
+    directory.onCorruption(() -> {
+      applier.add(ApplierMessage.CorruptionFound.INSTANCE);
+      snapshotter.add(SnapshotterMessage.Wake.INSTANCE);
+    });
   }
 
-  /** Returns whether the state must not be used. Thread-safe. */
-  public boolean isActive() {
-    return cause != null;
+  /** Returns the current problem, or null if there is none. Thread-safe. */
+  public @Nullable RepairStatus status() {
+    return status;
   }
 
-  /**
-   * Checks the files of the latest snapshot, which the state machine may not be using.
-   *
-   * @throws CorruptFileException if one of them is known to be corrupt
-   */
-  public void checkListed() {
-    if (!snapshots.files().list().files().isEmpty()) {
-      for (CorruptFileException each : directory.corruptFiles()) {
-        if (directory.isListed(each.name())) {
-          throw each;
-        }
-      }
-    }
+  /** Returns whether the applier has had to stop, as of the last {@link #step}. */
+  public boolean isStalled() {
+    RepairStatus now = status;
+    return now != null && now.isStalled();
   }
 
-  /** Starts a repair, unless one is active. */
-  public void start(CorruptFileException found) {
-    directory.report(found);
-    if (cause == null) {
-      cause = found;
-      nextNanos = context.clock().nanos();
-      context.observers().repairStarted();
-      LOGGER.log(
-          System.Logger.Level.WARNING,
-          "member " + self + " needs another member's snapshot, because " + found.getMessage());
+  /** Returns whether the applier should try to make progress now. */
+  public boolean allowsAttempt(long nowNanos) {
+    return !isFetchingSnapshot() && (blocker == null || nowNanos >= retryNanos);
+  }
+
+  /** Returns whether a snapshot is wanted even if it has no entries that have not been applied. */
+  public boolean isFetchingSnapshot() {
+    RepairStatus now = status;
+    return now != null && now.phase() == Phase.FETCHING_SNAPSHOT;
+  }
+
+  /** Called when the applier has failed to read a file. */
+  public void blocked(CorruptFileException error, long nowNanos) {
+    directory.report(error);
+    blockedNanos = blocker == null ? nowNanos : blockedNanos;
+    blocker = error;
+    retryNanos =
+        nowNanos
+            + Math.clamp(
+                nowNanos - blockedNanos, intervalNanos / FIRST_DELAYS_PER_INTERVAL, intervalNanos);
+  }
+
+  /** Called when the applier has made progress, or has had nothing to do. */
+  public void unblocked() {
+    blocker = null;
+  }
+
+  /** Records whether another member could send a snapshot. */
+  public void sourceAnswered(long member, boolean canSend, long nowNanos) {
+    if (!canSend) {
+      sources.remove(member);
+    } else if (sources.put(member, nowNanos) == null) {
+      // The other answers arrive meanwhile, so that the choice does not depend on their order.
+      requestNanos = Math.min(requestNanos, nowNanos + intervalNanos / 8);
     }
   }
 
@@ -104,62 +163,150 @@ public final class Repair {
   }
 
   /**
-   * Advances an active repair.
+   * Starts, advances or ends a repair.
    *
-   * @return the snapshot to restore, or null if this member has no suitable one yet
-   * @throws UncheckedIOException if the cluster has no other member
+   * @return a snapshot that the applier must restore now, or null
+   * @throws UncheckedIOException if the applier needs corrupt data of which there is no other copy
    */
   public @Nullable SnapshotMeta step(long appliedIndex, long commitIndex, long nowNanos) {
+    List<CorruptFileException> reported = reported();
+    if (reported.size() < reportedFiles) {
+      files.recovered();
+    }
+    reportedFiles = reported.size();
+    CorruptFileException worst =
+        reported.stream().max(Comparator.comparing(CorruptFileException::evidence)).orElse(blocker);
+    if (worst == null) {
+      publish(null);
+      return null;
+    }
+    Phase phase =
+        reported.isEmpty() || worst.evidence() == Evidence.READ_FAILED
+            ? Phase.RETRYING
+            : remedy(reported, appliedIndex, nowNanos);
     SnapshotMeta newest = snapshots.newest();
     long newestIndex = newest == null ? 0 : newest.index();
-    boolean isDue = nowNanos >= nextNanos;
-    if (isDue) {
-      nextNanos = nowNanos + retryNanos;
+    boolean needsSnapshot = phase == Phase.FETCHING_SNAPSHOT || phase == Phase.WAITING_FOR_COPY;
+    boolean hasSnapshot =
+        needsSnapshot
+            && newest != null
+            && newestIndex >= appliedIndex
+            && !snapshots.files().isCorrupt();
+    boolean restores = hasSnapshot && newestIndex <= commitIndex;
+    if (nowNanos >= requestNanos) {
+      requestNanos = nowNanos + intervalNanos;
+      if (needsSnapshot && !hasSnapshot) {
+        request(appliedIndex, Math.max(1, Math.max(appliedIndex, newestIndex)));
+      }
     }
-    if (newest != null && newestIndex >= appliedIndex && !snapshots.files().isCorrupt()) {
-      return newestIndex <= commitIndex ? newest : null;
-    }
-    if (isDue) {
-      request(Math.max(1, Math.max(appliedIndex, newestIndex)), nowNanos);
-    }
-    return null;
+    phase = restores ? Phase.FETCHING_SNAPSHOT : phase;
+    publish(
+        new RepairStatus(
+            phase,
+            String.valueOf(worst.getMessage()),
+            blocker != null || phase == Phase.FETCHING_SNAPSHOT));
+    return restores ? newest : null;
   }
 
-  private void request(long index, long nowNanos) {
-    CoreStatus now = status.get();
-    List<Long> others =
-        now.configuration().configuration().members().stream().filter(m -> m != self).toList();
+  /** Returns the errors of the files that this member needs. */
+  private List<CorruptFileException> reported() {
+    List<CorruptFileException> all = directory.corruptFiles();
+    String needed = blocker == null ? "" : blocker.name();
+    return all.isEmpty()
+        ? all
+        : all.stream()
+            .filter(each ->
+                directory.isListed(each.name())
+                    || files.uses(each.name())
+                    || each.name().equals(needed))
+            .toList();
+  }
+
+  private Phase remedy(List<CorruptFileException> reported, long appliedIndex, long nowNanos) {
+    long blockedIntervals = blocker == null ? 0 : (nowNanos - blockedNanos) / intervalNanos;
+    List<Long> others = others();
     if (others.isEmpty()) {
-      CorruptFileException found = Objects.requireNonNull(cause);
-      String file = ListedFile.fileName(found.name());
-      throw new UncheckedIOException(
-          found.getMessage()
-              + ". Its name in the data directory is "
-              + file
-              + ", and no other member has a copy. Restore a backup; see docs/server/backup.md.",
-          new CorruptLogException(file, 0, 1, String.valueOf(found.getMessage())));
+      if (blocker != null
+          && blocker.evidence() == Evidence.WRONG_CONTENTS
+          && blockedIntervals >= INTERVALS_BEFORE_STOP) {
+        throw stop(blocker, appliedIndex);
+      }
+      return Phase.NO_OTHER_MEMBER;
     }
-    if (now.role() == RoleName.LEADER && transfers.tryAcquire(1)) {
-      Request.TransferLeadership transfer =
-          new Request.TransferLeadership(HardState.NONE, nowNanos + retryNanos, transfers);
-      context.mailboxes().consensus().add(transfer);
+    boolean canRebuild = blockedIntervals < INTERVALS_BEFORE_SNAPSHOT;
+    for (CorruptFileException each : reported) {
+      canRebuild &= each.evidence() == Evidence.READ_FAILED || files.rebuild(each.name(), others);
     }
-    PeerMessage.SnapshotRequest request = new PeerMessage.SnapshotRequest(index - 1);
-    context.mailboxes().snapshotter().add(new SnapshotterMessage.Fetch(others, request));
+    sources
+        .entrySet()
+        .removeIf(source ->
+            !others.contains(source.getKey()) || nowNanos - source.getValue() > silenceNanos);
+    if (canRebuild) {
+      return Phase.REBUILDING;
+    }
+    return sources.isEmpty() ? Phase.WAITING_FOR_COPY : Phase.FETCHING_SNAPSHOT;
   }
 
-  /** Called when a snapshot has been restored, which ends any repair. */
-  public void restored(long index) {
-    if (cause != null) {
-      cause = null;
-      LOGGER.log(
-          System.Logger.Level.INFO,
-          "member " + self + " repaired its state with the snapshot of entry " + index);
+  private List<Long> others() {
+    return core.get().configuration().configuration().members().stream()
+        .filter(m -> m != self)
+        .toList();
+  }
+
+  private static UncheckedIOException stop(CorruptFileException error, long appliedIndex) {
+    String file = ListedFile.fileName(error.name());
+    return new UncheckedIOException(
+        "cannot continue after entry %d, because %s. Its name in the data directory is %s, and no other member has a copy. Restore a backup or salvage the data; see docs/server/backup.md."
+            .formatted(appliedIndex, error.getMessage(), file),
+        new CorruptLogException(file, 0, 1, String.valueOf(error.getMessage())));
+  }
+
+  private void request(long appliedIndex, long snapshotIndex) {
+    for (long other : others()) {
+      context.transport().send(other, new PeerMessage.RepairRequest(appliedIndex, Bytes.EMPTY));
+    }
+    if (!sources.isEmpty()) {
+      context
+          .mailboxes()
+          .snapshotter()
+          .add(
+              new SnapshotterMessage.Fetch(
+                  List.copyOf(sources.keySet()),
+                  new PeerMessage.SnapshotRequest(snapshotIndex - 1)));
     }
   }
 
-  /** Returns the time of the next request of an active repair. */
+  private void publish(@Nullable RepairStatus next) {
+    RepairStatus before = status;
+    if (before == null && next == null) {
+      return;
+    }
+    boolean wasStalled = isStalled();
+    status = next;
+    if (isStalled() != wasStalled) {
+      context
+          .mailboxes()
+          .consensus()
+          .add(new ConsensusMessage.Done(new Event.Stalled(!wasStalled)));
+    }
+    if (next == null) {
+      sources.clear();
+      LOGGER.log(System.Logger.Level.INFO, "member " + self + " can read all of its state files");
+    } else if (before == null || before.phase() != next.phase()) {
+      LOGGER.log(System.Logger.Level.WARNING, "member " + self + ": " + next.text());
+      if (next.isDamaged() && (before == null || !before.isDamaged())) {
+        context.observers().repairStarted();
+      }
+    }
+  }
+
+  /** Returns the time of the next step or attempt. */
   public long deadlineNanos() {
-    return nextNanos;
+    if (status == null) {
+      return Long.MAX_VALUE;
+    }
+    return blocker == null || isFetchingSnapshot()
+        ? requestNanos
+        : Math.min(requestNanos, retryNanos);
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.node.snapshots;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.core.Event;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.AsyncLogger;
@@ -7,6 +8,7 @@ import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.FileList;
+import dev.balsa.log.files.FileRecheck;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.Snapshots;
 import dev.balsa.node.FileState;
@@ -71,6 +73,8 @@ public final class Snapshotter implements Agent {
   private final IncomingSnapshots receiving;
   private final SnapshotSource source;
   private final Scrubber scrubber;
+  private final FileRecheck recheck;
+  private final @Nullable FileState fileState;
   private final FileJobs jobs;
   private final Map<Long, OutgoingSnapshot> transfers = new TreeMap<>();
   private final List<SnapshotterMessage> messages = new ArrayList<>();
@@ -115,7 +119,10 @@ public final class Snapshotter implements Agent {
             observers,
             limits.sending().resendMillis() * 1_000_000L);
     this.source = new SnapshotSource(transport, stallNanos());
-    this.jobs = new FileJobs(log, files, applier);
+    long resendNanos = limits.sending().resendMillis() * 1_000_000L;
+    this.jobs = new FileJobs(log, files, context, 2 * resendNanos);
+    this.recheck = snapshots.files().recheck(resendNanos);
+    this.fileState = fileState;
     this.scrubber = new Scrubber(log, scrub, clock.nanos());
   }
 
@@ -151,7 +158,7 @@ public final class Snapshotter implements Agent {
       }
       messages.clear();
       write();
-      done += stepJobs();
+      done += stepJobs() + recheck.step(clock.nanos());
       return done + advanceTransfers(turnNanos) + scrubber.step(clock.nanos());
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write or read a snapshot: " + e.getMessage(), e);
@@ -162,11 +169,13 @@ public final class Snapshotter implements Agent {
     switch (message) {
       case SnapshotterMessage.Take newest ->
           wanted = wanted == null ? newest : newest.replacing(wanted);
-      case SnapshotterMessage.Written over -> {}
-      case SnapshotterMessage.Maintain maintain -> jobs.start(maintain.task());
+      case SnapshotterMessage.Wake over -> {}
+      case SnapshotterMessage.Maintain maintain -> jobs.start(maintain.task(), maintain.others());
       case SnapshotterMessage.Discard before -> discard(before.appliedIndex());
       case SnapshotterMessage.Fetch request -> fetch(request);
       case SnapshotterMessage.Requested by -> offer(by.from(), by.request());
+      case SnapshotterMessage.RepairRequested by -> answer(by.from(), by.request());
+      case SnapshotterMessage.RepairAnswered by -> answered(by.from(), by.response());
       case SnapshotterMessage.Send send -> begin(send.to());
       case SnapshotterMessage.Deposed over -> {
         for (long to : List.copyOf(transfers.keySet())) {
@@ -226,7 +235,7 @@ public final class Snapshotter implements Agent {
             files,
             snapshots,
             limits.writeBytesPerSecondAfter(snapshots.recentBytes()),
-            () -> inbox.add(SnapshotterMessage.Written.INSTANCE));
+            () -> inbox.add(SnapshotterMessage.Wake.INSTANCE));
     writing = begun;
     if (writer == null) {
       begun.writeUnthrottled();
@@ -312,6 +321,26 @@ public final class Snapshotter implements Agent {
       begin(to);
     } else if (wanted == null && writing == null && spilling == null) {
       applier.add(new ApplierMessage.SnapshotRequested(request.afterIndex()));
+    }
+  }
+
+  private void answer(long to, PeerMessage.RepairRequest request) {
+    Bytes query = request.query();
+    Bytes part =
+        fileState == null || query.length() == 0
+            ? Bytes.EMPTY
+            : fileState.part(query, limits.sending().chunkBytes());
+    boolean canSend =
+        snapshots.files().directory().corruptFiles().isEmpty()
+            && log.durableIndex() >= request.appliedIndex();
+    transport.send(to, new PeerMessage.RepairResponse(canSend, query, part));
+  }
+
+  private void answered(long from, PeerMessage.RepairResponse response) {
+    if (response.query().length() == 0) {
+      applier.add(new ApplierMessage.SourceAnswered(from, response.canSendSnapshot()));
+    } else {
+      jobs.answered(from, response, clock.nanos());
     }
   }
 
@@ -455,7 +484,8 @@ public final class Snapshotter implements Agent {
   @Override
   public long deadlineNanos() {
     long deadline = Math.min(receiving.deadlineNanos(stallNanos()), scrubber.deadlineNanos());
-    deadline = Math.min(deadline, jobs.deadlineNanos(clock.nanos()));
+    deadline =
+        Math.min(deadline, Math.min(recheck.deadlineNanos(), jobs.deadlineNanos(clock.nanos())));
     for (OutgoingSnapshot sending : transfers.values()) {
       deadline = Math.min(deadline, sending.deadlineNanos());
       if (sending.canSend()) {

@@ -23,6 +23,7 @@ public sealed interface ApplierMessage
         ApplierMessage.SnapshotRequested,
         ApplierMessage.JobEnded,
         ApplierMessage.CorruptionFound,
+        ApplierMessage.SourceAnswered,
         ApplierMessage.Closing,
         ApplierMessage.Ready,
         ApplierMessage.Failed,
@@ -74,7 +75,13 @@ public sealed interface ApplierMessage
     public void drop(String reason) {}
   }
 
-  /** Some thread has found a state file to be corrupt. */
+  /** Another member has said whether it could send the snapshot that a repair needs. */
+  record SourceAnswered(long member, boolean canSend) implements ApplierMessage {
+    @Override
+    public void drop(String reason) {}
+  }
+
+  /** Some thread has found a state file to be corrupt, or to be intact after all. */
   enum CorruptionFound implements ApplierMessage {
     INSTANCE;
 

@@ -33,6 +33,10 @@ public record Mailboxes(
           offer(new SnapshotterMessage.Response(from, response), size);
       case PeerMessage.SnapshotRequest request ->
           offer(new SnapshotterMessage.Requested(from, request), size);
+      case PeerMessage.RepairRequest request ->
+          offer(new SnapshotterMessage.RepairRequested(from, request), size);
+      case PeerMessage.RepairResponse response ->
+          offer(new SnapshotterMessage.RepairAnswered(from, response), size);
       default ->
           consensus.offer(Mailbox.Lane.PEER, new ConsensusMessage.Arrived(from, message), size);
     };

@@ -45,11 +45,15 @@ public sealed interface SnapshotterMessage {
     }
   }
 
-  /** Requests that a maintenance job be run. */
-  record Maintain(FileTask task) implements SnapshotterMessage {}
+  /**
+   * Requests that a maintenance job be run.
+   *
+   * @param others the members that can answer the job's queries
+   */
+  record Maintain(FileTask task, List<Long> others) implements SnapshotterMessage {}
 
-  /** A snapshot write has finished. */
-  enum Written implements SnapshotterMessage {
+  /** A snapshot write has finished, or a file has been reported. */
+  enum Wake implements SnapshotterMessage {
     INSTANCE
   }
 
@@ -63,13 +67,21 @@ public sealed interface SnapshotterMessage {
   /**
    * Requests that a snapshot be fetched from another member.
    *
-   * @param others the other members in ascending order; at least one
+   * @param others the members that can send one, in ascending order; at least one
    */
   record Fetch(List<Long> others, PeerMessage.SnapshotRequest request)
       implements SnapshotterMessage {}
 
   /** Another member requested a snapshot. */
   record Requested(long from, PeerMessage.SnapshotRequest request) implements SnapshotterMessage {}
+
+  /** Another member has a damaged file. */
+  record RepairRequested(long from, PeerMessage.RepairRequest request)
+      implements SnapshotterMessage {}
+
+  /** Another member has responded to this member's repair. */
+  record RepairAnswered(long from, PeerMessage.RepairResponse response)
+      implements SnapshotterMessage {}
 
   /** Requests that the latest snapshot be sent to a follower. */
   record Send(long to) implements SnapshotterMessage {}

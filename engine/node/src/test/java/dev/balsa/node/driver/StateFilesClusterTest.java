@@ -9,6 +9,7 @@ import dev.balsa.log.files.FileList;
 import dev.balsa.node.Counter;
 import dev.balsa.node.FileMachine;
 import dev.balsa.node.PeerMessage.SnapshotChunk;
+import dev.balsa.node.RepairStatus;
 import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.driver.SteppedCluster.Member;
@@ -18,11 +19,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests catch-up and repair in a cluster whose state has files. */
 class StateFilesClusterTest {
@@ -221,7 +225,7 @@ class StateFilesClusterTest {
   }
 
   @Test
-  void leaderThatFailsInCommandTransfersLeadershipAndAppliesItOnce() throws IOException {
+  void leaderThatFailsInCommandAppliesItOnce() throws IOException {
     start(3, LIMITS);
     write(6);
     Member leader = cluster.leader();
@@ -230,26 +234,68 @@ class StateFilesClusterTest {
     CompletableFuture<Bytes> scan = cluster.follower().propose(FileMachine.SCAN);
     awaitRepair(leader);
     assertThat(scan).isCompletedWithValue(Bytes.utf8("7"));
-    assertThat(cluster.leader().id()).isNotEqualTo(leader.id());
   }
 
   @Test
-  void memberUnderRepairAcknowledgesButDoesNotUseItsState() throws IOException {
+  void stalledLeaderTransfersLeadershipOnceToAMemberThatIsNotStalled() {
+    start(3, LIMITS);
+    write(6);
+    Member leader = cluster.leader();
+    Member follower = cluster.follower();
+    long term = leader.node().status().term();
+    leader.disk().stateFilesUnreadable = true;
+    follower.disk().stateFilesUnreadable = true;
+    cluster.network.lose(SnapshotChunk.class::isInstance);
+    var unused = leader.propose(FileMachine.SCAN);
+    cluster.advance(30_000);
+    assertThat(cluster.leader().id()).isEqualTo(1 + 2 + 3 - leader.id() - follower.id());
+    assertThat(cluster.leader().node().status().term()).isEqualTo(term + 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {200, 30_000})
+  void readErrorsOnAllMembersEndWithoutAnElectionOrATransfer(int millis) {
+    start(3, LIMITS);
+    write(6);
+    Member leader = cluster.leader();
+    long term = leader.node().status().term();
+    cluster.members.values().forEach(member -> member.disk().stateFilesUnreadable = true);
+    // These commands need a spill, which cannot read its file back.
+    write(FileMachine.SPILL_COMMANDS);
+    proposed.add(FileMachine.SCAN);
+    CompletableFuture<Bytes> scan = leader.propose(FileMachine.SCAN);
+    cluster.advance(millis);
+    assertThat(scan.isDone() && !scan.isCompletedExceptionally()).isFalse();
+    assertThat(Objects.requireNonNull(leader.node().status().repair()).isDamaged())
+        .isEqualTo(millis > 1_000);
+
+    cluster.members.values().forEach(member -> member.disk().stateFilesUnreadable = false);
+    cluster.members.values().forEach(this::awaitState);
+    assertThat(leader.node().status().term()).isEqualTo(term);
+    assertThat(millis > 1_000 || fileBytesSent == 0).isTrue();
+  }
+
+  @Test
+  void memberThatWaitsForASnapshotAcknowledgesAndServesLocalReads() throws IOException {
     start(3, LIMITS);
     write(6);
     Member follower = cluster.follower();
     cluster.kill(1 + 2 + 3 - follower.id() - cluster.leader().id());
     cluster.network.lose(SnapshotChunk.class::isInstance);
     corrupt(firstFile(follower));
-    cluster.until("a repair starts", () -> follower.node().status().repairing());
+    cluster.until(
+        "the member stalls",
+        () ->
+            follower.node().status().repair() instanceof RepairStatus repair && repair.isStalled());
     long appliedIndex = follower.node().status().appliedIndex();
+    write(1);
     CompletableFuture<String> read = follower.node().read(() -> "ready");
     CompletableFuture<String> local = follower.node().readLocal(() -> "ready");
     CompletableFuture<Long> snapshot = follower.node().takeSnapshot();
     cluster.settle();
     write(6);
     assertThat(read).isNotDone();
-    assertNotDone(local, Reason.NO_LEADER);
+    assertThat(local).isCompletedWithValue("ready");
     assertNotDone(snapshot, Reason.NO_LEADER);
     assertThat(follower.node().status().appliedIndex()).isEqualTo(appliedIndex);
     assertThat(follower.applier().hasWork()).isFalse();
@@ -281,11 +327,12 @@ class StateFilesClusterTest {
   }
 
   @Test
-  void loneMemberStopsAndNamesFile() throws IOException {
+  void soleMemberThatCannotApplyStopsAndNamesFile() throws IOException {
     start(1, LIMITS);
     write(4);
     Member member = cluster.member(1);
     corrupt(firstFile(member));
+    var unused = member.propose(FileMachine.SCAN);
     cluster.until("the member stops", () -> member.failure() != null);
     assertThat(member.failure())
         .hasMessageContaining(firstFile(member).getFileName().toString())

@@ -94,7 +94,7 @@ class FileJobsTest {
   }
 
   private void maintain(String name, int length, String... replaced) {
-    send(new SnapshotterMessage.Maintain(task(name, length, replaced)));
+    send(new SnapshotterMessage.Maintain(task(name, length, replaced), List.of()));
   }
 
   private void send(SnapshotterMessage message) {

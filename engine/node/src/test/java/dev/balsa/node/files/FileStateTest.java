@@ -16,6 +16,7 @@ import dev.balsa.log.snapshots.SnapshotWriter;
 import dev.balsa.node.FileMachine;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.ListMachine;
+import dev.balsa.node.RepairStatus;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.driver.SteppedCluster;
 import dev.balsa.node.driver.SteppedCluster.Member;
@@ -24,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -320,20 +322,28 @@ class FileStateTest {
   }
 
   @Test
-  void stopsWhenAnotherReaderFindsACorruptFile() throws IOException {
+  void soleMemberKeepsApplyingWhatDoesNotNeedACorruptFile() throws IOException {
     commit(4);
     String name = corruptFirstFile();
     assertThatThrownBy(machine()::applied).isInstanceOf(CorruptFileException.class);
-    cluster.until("the member stops", () -> member().failure() != null);
-    assertThat(member().failure()).hasMessageContaining(name);
+    cluster.advance(30_000);
+    commit(1);
+    RepairStatus repair = Objects.requireNonNull(member().node().status().repair());
+    assertThat(repair.phase()).isEqualTo(RepairStatus.Phase.NO_OTHER_MEMBER);
+    assertThat(name).startsWith(repair.problem().split(" ", -1)[3]);
+    assertThat(member().failure()).isNull();
   }
 
   @Test
-  void doesNotRestoreASnapshotThatLacksAFile() throws IOException {
+  void startsWithoutAFileAndStopsAtACommandThatNeedsIt() throws IOException {
     commit(4);
     String name = list().files().getFirst().fileName();
     member().disk().delete(name);
     restart();
+    commit(1);
+    assertThat(member().node().status().repairing()).isTrue();
+    var unused = member().propose(FileMachine.SCAN);
+    cluster.until("the member stops", () -> member().failure() != null);
     assertThat(member().failure()).hasMessageContaining(name).hasMessageContaining("missing");
   }
 

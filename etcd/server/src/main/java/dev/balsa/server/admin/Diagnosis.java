@@ -8,6 +8,7 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.node.Build;
 import dev.balsa.node.NodeStatus;
+import dev.balsa.node.RepairStatus;
 import dev.balsa.node.UpgradeCheck;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -84,10 +85,9 @@ final class Diagnosis {
           "The disk is full, so this member cannot store new entries. Reads are still "
               + "served. Free some space, and it will recover automatically.");
     }
-    if (status.repairing()) {
-      lines.add(
-          "A state file is corrupt or missing; the log names it. This member applies no entries"
-              + " until it has fetched a snapshot from a member with an intact state.");
+    RepairStatus repair = status.repair();
+    if (repair != null) {
+      lines.add(repair.text());
     }
     if (status.paused()) {
       lines.add(

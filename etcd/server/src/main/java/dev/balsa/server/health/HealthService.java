@@ -7,6 +7,7 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.node.Build;
 import dev.balsa.node.NodeStatus;
+import dev.balsa.node.RepairStatus;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.Version;
 import dev.balsa.server.error.ApiError;
@@ -138,12 +139,15 @@ public final class HealthService {
   /** Returns the reason why a check fails, or an empty string if it passes. */
   private CompletableFuture<String> failure(Probe probe) {
     NodeStatus status = member.node().status();
+    RepairStatus repair = status.repair();
     return switch (probe) {
       case DATA_CORRUPTION ->
-          failsIf(
-              member.store().view().alarms().stream()
-                  .anyMatch(each -> each.type() == Alarm.Type.CORRUPT),
-              "alarm activated: CORRUPT");
+          repair != null && repair.isDamaged()
+              ? failsIf(true, repair.problem())
+              : failsIf(
+                  member.store().view().alarms().stream()
+                      .anyMatch(each -> each.type() == Alarm.Type.CORRUPT),
+                  "alarm activated: CORRUPT");
       // A view is always readable. Probing the applier would cause restarts while a large snapshot
       // is loading.
       case SERIALIZABLE_READ ->

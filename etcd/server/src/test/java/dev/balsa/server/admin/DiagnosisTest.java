@@ -12,6 +12,7 @@ import dev.balsa.node.Build;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.NodeStatus.Phase;
+import dev.balsa.node.RepairStatus;
 import dev.balsa.node.timing.DurationHistogram;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -56,8 +57,7 @@ class DiagnosisTest {
             members.isCommitted(),
             diskFull,
             followers);
-    return new NodeStatus(
-        1, Phase.RUNNING, core, 100, 40, heard, Map.of(), 0, false, false, LEVELS);
+    return new NodeStatus(1, Phase.RUNNING, core, 100, 40, heard, Map.of(), 0, false, null, LEVELS);
   }
 
   private static PeerConnectionStatus link(long member, boolean up) {
@@ -107,7 +107,7 @@ class DiagnosisTest {
   void reportsPause() {
     CoreStatus core = status(RoleName.FOLLOWER, 2, THREE, false).core();
     NodeStatus paused =
-        new NodeStatus(1, Phase.RUNNING, core, 90, 40, Map.of(), Map.of(), 0, true, false, LEVELS);
+        new NodeStatus(1, Phase.RUNNING, core, 90, 40, Map.of(), Map.of(), 0, true, null, LEVELS);
 
     assertThat(Diagnosis.lines(paused, List.of()).getFirst())
         .startsWith("This member applies no entries until");
@@ -118,7 +118,7 @@ class DiagnosisTest {
     CoreStatus core = status(RoleName.PRE_CANDIDATE, 0, THREE, false).core();
     Map<Long, Long> pending = Map.of(2L, 4_000L, 3L, 4_000L);
     NodeStatus partitioned =
-        new NodeStatus(1, Phase.RUNNING, core, 100, 40, Map.of(), pending, 0, false, false, LEVELS);
+        new NodeStatus(1, Phase.RUNNING, core, 100, 40, Map.of(), pending, 0, false, null, LEVELS);
 
     List<String> lines = Diagnosis.lines(partitioned, List.of(link(2, true), link(3, true)));
 
@@ -131,8 +131,7 @@ class DiagnosisTest {
     CoreStatus core = status(RoleName.FOLLOWER, 2, THREE, false).core();
     var levels = new NodeStatus.Levels(level, new Build("1.1.0", 2), peers);
     NodeStatus status =
-        new NodeStatus(
-            1, Phase.RUNNING, core, 100, 40, Map.of(), Map.of(), 0, false, false, levels);
+        new NodeStatus(1, Phase.RUNNING, core, 100, 40, Map.of(), Map.of(), 0, false, null, levels);
     return Diagnosis.lines(status, List.of()).stream().skip(1).toList();
   }
 
@@ -160,9 +159,22 @@ class DiagnosisTest {
   void reportsRepair() {
     CoreStatus core = status(RoleName.FOLLOWER, 2, THREE, false).core();
     NodeStatus repairing =
-        new NodeStatus(1, Phase.RUNNING, core, 100, 40, Map.of(), Map.of(), 0, false, true, LEVELS);
+        new NodeStatus(
+            1,
+            Phase.RUNNING,
+            core,
+            100,
+            40,
+            Map.of(),
+            Map.of(),
+            0,
+            false,
+            new RepairStatus(
+                RepairStatus.Phase.WAITING_FOR_COPY, "the state file a is corrupt", true),
+            LEVELS);
     assertThat(Diagnosis.lines(repairing, List.of()).getFirst())
-        .startsWith("A state file is corrupt or missing");
+        .startsWith(
+            "The state file a is corrupt. The member is waiting for a member that has an intact copy.");
   }
 
   @Test

@@ -86,7 +86,9 @@ final class LocalWatch implements Watch, WatchSink {
     }
   }
 
-  /** The member repairs a corrupt table or stops, so the watch only has to wait. */
+  /**
+   * The store publishes a new view when a table is readable again, so the watch only has to wait.
+   */
   @Override
   public void onReadFailure(Throwable failure) {
     if (!isClosed && !(failure instanceof CorruptFileException)) {

@@ -34,6 +34,8 @@ public enum MemberGauge {
       "Milliseconds since the last contact with the leader, or -1 if there has been none."),
   DISK_IS_FULL("1 if the disk is full and writes are rejected."),
   APPLY_PAUSED("1 while the member applies no entries until its tables are written."),
+  STATE_DAMAGED(
+      "1 while a state file is damaged, or a failed read keeps entries from being applied."),
   MEMBERS_CHANGING("1 while a membership change is in progress."),
   CLUSTER_LEVEL("The cluster level in force."),
   HIGHEST_LEVEL("The highest cluster level that the member's version supports."),
@@ -70,6 +72,7 @@ public enum MemberGauge {
       case LEADER_CONTACT_MILLIS -> status.lastContactMillis();
       case DISK_IS_FULL -> toLong(status.diskFull());
       case APPLY_PAUSED -> toLong(status.paused());
+      case STATE_DAMAGED -> toLong(status.repairing());
       case MEMBERS_CHANGING -> toLong(status.members().isChanging());
       case CLUSTER_LEVEL -> status.levels().level();
       case HIGHEST_LEVEL -> status.levels().build().highestLevel();

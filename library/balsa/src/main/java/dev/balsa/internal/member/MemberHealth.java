@@ -11,6 +11,7 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.Build;
 import dev.balsa.node.NodeStatus;
+import dev.balsa.node.RepairStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -105,8 +106,9 @@ final class MemberHealth {
         || node.commitIndex() - node.appliedIndex() > APPLY_LAG_ENTRIES_MAX) {
       problems.add("The member is catching up with the leader.");
     }
-    if (node.repairing()) {
-      problems.add("The member is repairing a corrupt state file; see its log.");
+    RepairStatus repair = node.repair();
+    if (repair != null && node.repairing()) {
+      problems.add(repair.text());
     }
     if (node.diskFull()) {
       problems.add("The disk is full; free space in the data directory's file system.");

@@ -2,6 +2,7 @@ package dev.balsa.simulator.disk;
 
 import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
+import dev.balsa.log.files.ListedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
@@ -51,6 +52,7 @@ public final class SimDisk implements Disk {
   private @Nullable Consumer<DiskStep> listener;
   private long capacityBytes = Long.MAX_VALUE;
   private int life;
+  private boolean failsTableReads;
 
   public SimDisk(SeededRandom random) {
     this.random = random;
@@ -197,6 +199,11 @@ public final class SimDisk implements Disk {
   /** Makes the next operation of the given kind fail. */
   public void arm(Fault fault) {
     armed = fault;
+  }
+
+  /** Starts or ends a period in which every read of a table fails, although no byte is damaged. */
+  public void failTableReads(boolean fails) {
+    failsTableReads = fails;
   }
 
   /** Clears the pending fault and the capacity limit. */
@@ -356,7 +363,9 @@ public final class SimDisk implements Disk {
     public int read(long position, ByteBuffer into) throws IOException {
       checkOpen();
       int length = (int) Math.min(into.remaining(), Math.max(0, file.sizeBytes() - position));
-      if (fails(Fault.READ) || (length > 0 && file.isUnreadable((int) position, length))) {
+      if (fails(Fault.READ)
+          || (failsTableReads && ListedFile.isStateFile(name))
+          || (length > 0 && file.isUnreadable((int) position, length))) {
         corruptedNames.add(name);
         throw new InjectedException("injected read error at position " + position);
       }

@@ -158,6 +158,8 @@ public final class Nemesis {
         }
       }
       case CORRUPT_TABLE -> tables.corrupt(machine, own);
+      case UNREADABLE_TABLES ->
+          tables.failReads(own.below(2) == 0 ? List.of(machine) : world.machines(), until);
       case WIPED -> losses.wipe(machine, own);
       case CLONED_DIRECTORY -> losses.copyBeside(machine);
       case MISTAKEN_JOIN -> joinByMistake(machine, own);

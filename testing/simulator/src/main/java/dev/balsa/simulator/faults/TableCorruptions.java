@@ -1,21 +1,36 @@
 package dev.balsa.simulator.faults;
 
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.table.BlockCache;
+import dev.balsa.kv.table.Table;
+import dev.balsa.kv.table.TableName;
+import dev.balsa.kv.table.TableSet;
+import dev.balsa.kv.table.TolerantScan;
+import dev.balsa.kv.table.TolerantScan.Gap;
+import dev.balsa.log.files.FileList;
 import dev.balsa.log.files.ListedFile;
+import dev.balsa.log.files.StateDirectory;
+import dev.balsa.log.files.StateFiles;
 import dev.balsa.simulator.disk.FileCorruption;
 import dev.balsa.simulator.disk.Inode;
 import dev.balsa.simulator.disk.SeededRandom;
+import dev.balsa.simulator.disk.SimDisk;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.marks.SimMarks;
 import dev.balsa.simulator.store.TableClients;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
- * Corrupts tables on a minority of the members, and checks that each member repairs them without a
- * new ID. Unlike a corrupt log, a corrupt table is repaired, so a member can be hit again.
+ * Damages tables, and checks the promise for them: if the logs are intact, one member has intact
+ * key tables, and every value is intact on some member, then all members are repaired without an
+ * operator and keep their IDs.
  */
 public final class TableCorruptions {
   private static final int TRIES_MAX = 20;
@@ -25,6 +40,8 @@ public final class TableCorruptions {
 
   private record Corruption(Machine machine, long member, ListedFile table, Inode file) {}
 
+  private record Damage(Machine machine, ListedFile table, FileCorruption kind, long seed) {}
+
   private final World world;
   private final Nemesis nemesis;
   private final List<Corruption> open = new ArrayList<>();
@@ -32,6 +49,118 @@ public final class TableCorruptions {
   TableCorruptions(World world, Nemesis nemesis) {
     this.world = world;
     this.nemesis = nemesis;
+  }
+
+  /** Makes every read of a table fail on the given machines for a while. */
+  void failReads(List<Machine> machines, long untilNanos) {
+    world.mark(SimMarks.TABLES_UNREADABLE);
+    for (Machine machine : machines) {
+      machine.disk().failTableReads(true);
+      world.at(untilNanos, () -> machine.disk().failTableReads(false));
+    }
+  }
+
+  /**
+   * Damages a change table on all members at the same time, unless a value would then be lost on
+   * all of them. The members must be healthy, and have no damage that is not yet repaired.
+   *
+   * @param includesKeys whether all members but one may also lose a part of their other tables
+   */
+  public void corruptAll(List<Machine> members, boolean includesKeys, SeededRandom random) {
+    for (int tried = 0; tried < TRIES_MAX; tried++) {
+      world.runUntil(world.nowNanos() + random.below(world.plan().electionNanos()));
+      List<Damage> damages = new ArrayList<>();
+      members.forEach(machine -> damages.addAll(choose(machine, true, random)));
+      boolean isEverywhere = damages.size() == members.size();
+      if (members.stream().allMatch(machine -> machine.disk().stepsInFlight() == 0)
+          && !(isEverywhere && losesAValue(damages))) {
+        Machine keepsKeys = random.pick(members);
+        members.stream()
+            .filter(machine -> includesKeys && machine != keepsKeys)
+            .forEach(machine -> damages.addAll(choose(machine, false, random)));
+        if (damages.stream().filter(this::inflict).count() >= members.size() && isEverywhere) {
+          world.mark(SimMarks.TABLES_CORRUPT_EVERYWHERE);
+        }
+        return;
+      }
+    }
+  }
+
+  private static List<Damage> choose(Machine machine, boolean isChangeTable, SeededRandom random) {
+    List<ListedFile> tables =
+        machine.stateFiles().durableList().stream()
+            .filter(table ->
+                (TableName.parse(table.name()).kind() == TableName.Kind.CHANGES) == isChangeTable)
+            .toList();
+    return tables.isEmpty()
+        ? List.of()
+        : List.of(
+            new Damage(
+                machine,
+                random.pick(tables),
+                random.pick(List.of(FileCorruption.values())),
+                random.next()));
+  }
+
+  /** Returns whether the damage of all members has an address in common. */
+  private static boolean losesAValue(List<Damage> damages) {
+    List<List<Gap>> gaps = damages.stream().map(TableCorruptions::gaps).toList();
+    return gaps.stream()
+        .flatMap(List::stream)
+        .map(Gap::from)
+        .anyMatch(address ->
+            gaps.stream()
+                .allMatch(ofMember ->
+                    ofMember.stream()
+                        .anyMatch(gap ->
+                            gap.from().compareTo(address) <= 0
+                                && address.compareTo(Objects.requireNonNull(gap.to())) < 0)));
+  }
+
+  /** Returns the addresses that the damage would make unreadable, by trying it on a copy. */
+  private static List<Gap> gaps(Damage damage) {
+    String name = damage.table.fileName();
+    Inode copy =
+        Objects.requireNonNull(damage.machine.disk().durableFiles().get(name)).durableCopy();
+    SimDisk image = SimDisk.holding(new SeededRandom(damage.seed), Map.of(name, copy));
+    image.corrupt(name, damage.kind, new SeededRandom(damage.seed));
+    StateFiles files = new StateDirectory(image).open(new FileList(List.of(damage.table)));
+    Table table =
+        TableSet.NONE.with(files, new BlockCache(0)).of(TableName.Kind.CHANGES).getFirst();
+    List<Gap> gaps = new ArrayList<>();
+    TolerantScan scan = new TolerantScan(table, Bytes.EMPTY);
+    for (TolerantScan.Item item = scan.next(); item != null; item = scan.next()) {
+      if (item instanceof Gap gap) {
+        gaps.add(
+            new Gap(
+                gap.from().length() == 0 ? address(table.name().first()) : gap.from(),
+                Objects.requireNonNullElse(gap.to(), address(table.name().last() + 1))));
+      }
+    }
+    return gaps;
+  }
+
+  private static Bytes address(long revision) {
+    return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(revision).array());
+  }
+
+  /** Returns false if the disk is busy. */
+  private boolean inflict(Damage damage) {
+    Machine machine = damage.machine;
+    SeededRandom random = new SeededRandom(damage.seed);
+    Inode file = machine.disk().corrupt(damage.table.fileName(), damage.kind, random);
+    if (file == null) {
+      return false;
+    }
+    world.trace(
+        machine.member(), "has a corrupt table: " + damage.kind + " in " + damage.table.name());
+    open.add(new Corruption(machine, machine.member(), damage.table, file));
+    Incarnation process = machine.process();
+    // Otherwise, a command, a job or the scrubber finds the corruption.
+    if (process != null && random.below(2) == 0) {
+      TableClients.readAll(world, process, process.store().view());
+    }
+    return true;
   }
 
   /** Corrupts a listed table once the disk is idle, if a majority keeps intact tables. */
@@ -44,18 +173,10 @@ public final class TableCorruptions {
     if (nemesis.isOver() || tables.isEmpty() || !admits(machine)) {
       return;
     }
-    ListedFile table = own.pick(tables);
-    FileCorruption kind = own.pick(List.of(FileCorruption.values()));
-    Inode file = machine.disk().corrupt(table.fileName(), kind, own);
-    if (file != null) {
-      world.trace(machine.member(), "has a corrupt table: " + kind + " in " + table.name());
-      open.add(new Corruption(machine, machine.member(), table, file));
-      Incarnation process = machine.process();
-      // Otherwise, a job or the scrubber finds the corruption.
-      if (process != null && own.below(2) == 0) {
-        TableClients.readAll(world, process, process.store().view());
-      }
-    } else if (tried < TRIES_MAX) {
+    Damage damage =
+        new Damage(
+            machine, own.pick(tables), own.pick(List.of(FileCorruption.values())), own.next());
+    if (!inflict(damage) && tried < TRIES_MAX) {
       world.at(
           world.nowNanos() + own.below(world.plan().electionNanos()),
           () -> corrupt(machine, own, tried + 1));

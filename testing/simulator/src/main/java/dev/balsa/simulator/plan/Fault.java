@@ -66,7 +66,10 @@ public enum Fault {
   /** A member is restarted with a newer or an older build; see {@link LevelPlan}. */
   BUILD_CHANGE(false),
   /** An operator tries to raise the cluster level; used only with {@link #BUILD_CHANGE}. */
-  UPGRADE(false);
+  UPGRADE(false),
+
+  /** Reads of tables fail for a while, on one machine or on all; used only in runs with tables. */
+  UNREADABLE_TABLES(false);
 
   /** The faults that corrupt or remove synced data. */
   public static final List<Fault> CORRUPTIONS =
@@ -81,7 +84,8 @@ public enum Fault {
           CLONED_DIRECTORY,
           CORRUPT_TABLE,
           BUILD_CHANGE,
-          UPGRADE);
+          UPGRADE,
+          UNREADABLE_TABLES);
 
   private final boolean needsPeers;
 
