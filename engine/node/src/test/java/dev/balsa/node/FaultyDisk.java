@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class FaultyDisk implements Disk {
   private final Disk disk;
   public volatile @Nullable String syncError;
+  public volatile boolean readsFail;
   public volatile @Nullable CountDownLatch syncHeld;
   public volatile long freeBytes = Long.MAX_VALUE;
 
@@ -91,6 +92,9 @@ public final class FaultyDisk implements Disk {
 
     @Override
     public int read(long position, ByteBuffer into) throws IOException {
+      if (readsFail) {
+        throw new IOException("Input/output error");
+      }
       return file.read(position, into);
     }
 

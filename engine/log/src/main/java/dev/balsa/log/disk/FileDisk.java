@@ -5,6 +5,7 @@ import dev.balsa.log.DiskFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileStore;
@@ -59,6 +60,8 @@ public final class FileDisk implements Disk {
       for (Path file : files) {
         names.add(String.valueOf(file.getFileName()));
       }
+    } catch (DirectoryIteratorException e) {
+      throw e.getCause();
     }
     Collections.sort(names);
     return names;

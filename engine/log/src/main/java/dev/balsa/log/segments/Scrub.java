@@ -88,6 +88,12 @@ public final class Scrub implements AutoCloseable {
     return snapshot == null ? readSegment(most) : readSnapshot(most);
   }
 
+  /** Leaves the file that the last step failed to read to the next round. */
+  public void skipFile() throws IOException {
+    segmentId = snapshot == null && segmentId < old.firstUnsealedId() ? segmentId + 1 : 0;
+    close();
+  }
+
   private boolean openSegment() throws IOException {
     segmentId = Math.max(segmentId, durable.neededSegmentId());
     while (segmentId < old.firstUnsealedId()) {

@@ -141,7 +141,7 @@ public final class SnapshotFiles {
   /**
    * Rereads the latest snapshot's list, and rewrites it from memory if it is corrupt or missing.
    *
-   * @return whether it was intact
+   * @return false if it was rewritten
    * @throws DiskFullException if it is corrupt and the disk is full
    */
   public boolean scrubList() throws IOException {
@@ -156,6 +156,9 @@ public final class SnapshotFiles {
       } catch (CorruptSnapshotException corrupt) {
         replace(now.list(), now.list());
         return false;
+      } catch (IOException unreadable) {
+        // This is no evidence of corruption, and the next round reads the list again.
+        return true;
       }
     }
   }

@@ -18,6 +18,7 @@ import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.NodeContext;
 import dev.balsa.node.turns.Observers;
+import dev.balsa.node.turns.ReadFailures;
 import dev.balsa.node.turns.UnsyncedEntries;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -66,6 +67,7 @@ final class LogWriter implements Agent {
   private final Consumer<List<Entry>> beforeAppend;
   private final List<Effect.ToLog> batch = new ArrayList<>();
   private final List<Effect.Persist> unsynced = new ArrayList<>();
+  private final ReadFailures readFailures = new ReadFailures();
   private boolean full;
   private boolean stuck;
   private boolean compacted;
@@ -189,10 +191,15 @@ final class LogWriter implements Agent {
   private void read() throws IOException {
     for (int i = 0; i < batch.size(); i++) {
       if (batch.get(i) instanceof Effect.ReadLog read) {
+        List<Entry> entries = List.of();
+        try {
+          entries = log.read(read.fromIndex(), read.bytesMax());
+        } catch (IOException e) {
+          // After an empty result, the core asks again in a later round of heartbeats.
+          readFailures.tolerate("the log for a follower", e, clock.nanos());
+        }
         consensus.add(
-            new ConsensusMessage.Done(
-                new Event.LogRead(
-                    read.to(), read.fromIndex(), log.read(read.fromIndex(), read.bytesMax()))));
+            new ConsensusMessage.Done(new Event.LogRead(read.to(), read.fromIndex(), entries)));
       }
     }
   }

@@ -9,6 +9,7 @@ import dev.balsa.log.segments.Scrub;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotFiles;
 import dev.balsa.node.ScrubLimits;
+import dev.balsa.node.turns.ReadFailures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -95,6 +96,14 @@ public final class Scrubber {
           "a snapshot is corrupt; the log still has all of its entries, and the next "
               + "snapshot will replace it: "
               + unneeded.getMessage());
+    } catch (IOException e) {
+      if (!ReadFailures.mayBeTransient(e)) {
+        throw e;
+      }
+      LOGGER.log(
+          System.Logger.Level.WARNING,
+          "cannot scrub a file of the log; the next round reads it again: " + e);
+      scrub.skipFile();
     }
     if (scrub.isBetweenRounds()) {
       readList();

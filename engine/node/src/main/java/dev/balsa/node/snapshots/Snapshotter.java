@@ -27,6 +27,7 @@ import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.NodeContext;
 import dev.balsa.node.turns.Observers;
+import dev.balsa.node.turns.ReadFailures;
 import dev.balsa.node.turns.Request;
 import dev.balsa.node.turns.RequestErrors;
 import dev.balsa.node.turns.SnapshotterMessage;
@@ -36,6 +37,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -52,8 +54,8 @@ public final class Snapshotter implements Agent {
    *
    * Except in a simulator, the frozen state is written on another thread, because writing can be
    * slow and must not delay transfers to followers. A full disk is harmless here: the log is
-   * retained, and the next snapshot retries. Any other disk error stops the node, as in the log
-   * writer.
+   * retained, and the next snapshot retries. A failed read ends only its transfer. Any other disk
+   * error stops the node, as in the log writer.
    */
   private static final System.Logger LOGGER = AsyncLogger.of(Snapshotter.class);
 
@@ -75,6 +77,7 @@ public final class Snapshotter implements Agent {
   private final Map<Long, OutgoingSnapshot> transfers = new TreeMap<>();
   private final List<SnapshotterMessage> messages = new ArrayList<>();
   private final SendRate rate;
+  private final ReadFailures readFailures = new ReadFailures();
   private SnapshotterMessage.@Nullable Take wanted;
   private SnapshotterMessage.@Nullable Take spilling;
   private @Nullable SnapshotWriteTask writing;
@@ -288,7 +291,15 @@ public final class Snapshotter implements Agent {
     if (before != null) {
       before.close();
     }
-    OfferedSnapshot offered = new OfferedSnapshot(snapshots.openNewest());
+    OfferedSnapshot offered;
+    try {
+      offered = new OfferedSnapshot(snapshots.openNewest());
+    } catch (IOException e) {
+      readFailures.tolerate("the snapshot", e, clock.nanos());
+      long index = Objects.requireNonNull(snapshots.newest()).index();
+      consensus.add(new ConsensusMessage.Done(new Event.SnapshotSent(to, index, false)));
+      return;
+    }
     transfers.put(
         to,
         new OutgoingSnapshot(
@@ -438,6 +449,9 @@ public final class Snapshotter implements Agent {
               + next.meta().index()
               + ": "
               + corrupt.getMessage());
+      end(next.to(), false);
+    } catch (IOException e) {
+      readFailures.tolerate("the snapshot", e, nowNanos);
       end(next.to(), false);
     }
     return true;
