@@ -13,7 +13,8 @@ module dev.balsa.log {
       dev.balsa.simulator,
       dev.balsa.testkit;
   exports dev.balsa.log.backup to
-      dev.balsa;
+      dev.balsa,
+      dev.balsa.simulator;
   exports dev.balsa.log.directory to
       dev.balsa,
       dev.balsa.net,
@@ -31,7 +32,8 @@ module dev.balsa.log {
       dev.balsa.simulator,
       dev.balsa.testkit;
   exports dev.balsa.log.listing to
-      dev.balsa;
+      dev.balsa,
+      dev.balsa.simulator;
   exports dev.balsa.log.segments to
       dev.balsa,
       dev.balsa.node,

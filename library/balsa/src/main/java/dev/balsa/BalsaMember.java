@@ -136,8 +136,8 @@ public interface BalsaMember extends Balsa {
    * contains every write that completed before this call, on any member or client. The command
    * {@code balsa restore} creates a new cluster from it.
    *
-   * <p>On the volume of the data directory, large files are hard-linked instead of copied. Copy the
-   * backup to another machine afterward.
+   * <p>The backup is a full copy, and every byte of it is verified. Copy it to another machine
+   * afterward.
    *
    * @param destination a directory that is empty or does not exist
    * @throws IllegalArgumentException if the directory is not empty

@@ -26,9 +26,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Backs up a member's data directory. The member can keep running.",
       "Works with 'balsa etcd' and applications that embed Balsa. "
-          + "Hard-links the latest snapshot and its state files (or copies them to a different "
-          + "volume), copies the log, and verifies the result. Of state files, it verifies only "
-          + "the sizes; 'balsa log verify' reads them."
+          + "Copies the latest snapshot, its state files and the log, and verifies every byte "
+          + "of the copy."
     },
     footer = {
       "",
@@ -66,7 +65,8 @@ public final class BackupCommand implements Callable<Integer> {
     } catch (CorruptLogException e) {
       throw new Failure(
           ExitCode.CORRUPT,
-          "Backup failed: %s is corrupt at byte %s: %s. Back up another member."
+          ("Backup failed: %s is corrupt at byte %s: %s. Back up another member, or see"
+                  + " 'balsa restore --salvage'.")
               .formatted(files.resolve(e.file()), e.offset(), e.why()));
     }
     PrintWriter out = spec.commandLine().getOut();
@@ -80,16 +80,8 @@ public final class BackupCommand implements Callable<Integer> {
               .end());
     } else {
       out.printf(
-          "%s %s. It can restore the state at any entry from %s to %s.%n",
-          backup.stateFileBytes() == 0 ? "Saved and verified" : "Saved",
-          destination,
-          backup.snapshotIndex(),
-          backup.lastIndex());
-      if (backup.stateFileBytes() > 0) {
-        out.printf(
-            "To verify its %s bytes of state files, run 'balsa log verify %s'.%n",
-            backup.stateFileBytes(), destination);
-      }
+          "Saved and verified %s. It can restore the state at any entry from %s to %s.%n",
+          destination, backup.snapshotIndex(), backup.lastIndex());
     }
     return ExitCode.DONE.number();
   }

@@ -1,9 +1,12 @@
 package dev.balsa.cli.backup;
 
 import dev.balsa.Member;
+import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.server.FlagSettings;
 import dev.balsa.cli.server.InitialCluster;
+import dev.balsa.internal.backup.FormerClusterRunningException;
 import dev.balsa.internal.backup.NewCluster;
+import dev.balsa.internal.backup.Salvage;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.internal.member.StoreMemory;
@@ -12,12 +15,14 @@ import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.kv.table.TableSettings;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.backup.ImportDirectory;
 import dev.balsa.log.backup.NewMember;
 import dev.balsa.log.directory.DirectoryLayout;
 import dev.balsa.log.directory.StagedDirectory;
 import dev.balsa.log.directory.Volume;
 import dev.balsa.server.migration.EtcdImport;
+import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -99,7 +104,26 @@ final class NewMemberArguments {
 
   /** Creates the member's directory; see {@link NewCluster#createMember}. */
   void create(NewCluster.Source source, boolean force) throws IOException {
-    NewCluster.createMember(source, cluster(), number(), force);
+    try {
+      NewCluster.createMember(source, cluster(), number(), force);
+    } catch (FormerClusterRunningException e) {
+      throw new IOException(e.getMessage() + ". To run a copy alongside it, add --force", e);
+    }
+  }
+
+  /** Creates the member's directory from the readable part of a data directory or backup. */
+  Salvage salvage(Path source, RestoreRequest request, boolean force) throws IOException {
+    TableSettings tables = StoreMemory.ofServer(Runtime.getRuntime().maxMemory()).tableSettings();
+    try (ImportDirectory target = new ImportDirectory(memberDirectory())) {
+      Salvage salvage = Salvage.read(DirectoryLayout.find(source), target, tables);
+      create(new NewCluster.Salvaged(target, salvage, request), force);
+      return salvage;
+    } catch (CorruptLogException e) {
+      throw new Failure(
+          ExitCode.CORRUPT,
+          "Nothing can be salvaged without %s, which is corrupt: %s. Use another member or backup."
+              .formatted(e.file(), e.why()));
+    }
   }
 
   /** Reads etcd's data. */

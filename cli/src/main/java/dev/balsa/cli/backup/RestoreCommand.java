@@ -2,8 +2,8 @@ package dev.balsa.cli.backup;
 
 import dev.balsa.core.Check;
 import dev.balsa.core.json.JsonWriter;
-import dev.balsa.internal.backup.FormerClusterRunningException;
 import dev.balsa.internal.backup.NewCluster;
+import dev.balsa.internal.backup.Salvage;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.backup.LogBackup;
@@ -41,6 +41,7 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  balsa restore monday --data-dir new",
       "  balsa restore monday --data-dir new --id 1 --members 1=10.0.0.1:2380",
+      "  balsa restore damaged --salvage --data-dir new",
       "",
       "Exit codes: 1 the original cluster is still running, 5 corrupt backup. See "
           + "docs/server/backup.md."
@@ -73,6 +74,13 @@ public final class RestoreCommand implements Callable<Integer> {
   private @Nullable Long revisionBump;
 
   @Option(
+      names = "--salvage",
+      description =
+          "Restore the readable data of a damaged backup directory, or of the data directory "
+              + "of a stopped member, and list what is lost.")
+  private boolean salvages;
+
+  @Option(
       names = "--force",
       description = "Restore even if the cluster that was backed up is still running.")
   private boolean force;
@@ -102,14 +110,21 @@ public final class RestoreCommand implements Callable<Integer> {
     NewMember member = target.member();
     JsonWriter result = new JsonWriter().number("member", member.member());
     String restored;
-    if (FileChecks.isDirectory(source)) {
+    String losses = "";
+    if (salvages) {
+      if (toIndex != null || !FileChecks.isDirectory(source)) {
+        throw new IllegalArgumentException(
+            "--salvage requires a data directory or a directory from 'balsa backup', and cannot "
+                + "be combined with --to-index");
+      }
+      Salvage salvage = target.salvage(source, request, force);
+      restored = salvage.store().view().keyCount() + " keys as of entry " + salvage.appliedIndex();
+      losses = SalvageReport.text(salvage);
+      SalvageReport.addTo(result, salvage);
+    } else if (FileChecks.isDirectory(source)) {
       LogBackup backup = LogBackup.open(source, Build.current().highestLevel());
       long last = Objects.requireNonNullElse(toIndex, backup.lastIndex());
-      try {
-        target.create(new NewCluster.Backup(backup, last, request), force);
-      } catch (FormerClusterRunningException e) {
-        throw new IOException(e.getMessage() + ". To run a copy alongside it, add --force", e);
-      }
+      target.create(new NewCluster.Backup(backup, last, request), force);
       result.number("lastIndex", last);
       restored = "the backup of " + backup.time() + " up to entry " + last;
     } else if (toIndex == null) {
@@ -126,7 +141,8 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     spec.commandLine()
         .getOut()
-        .println(json ? result.end() : "Restored " + restored + ".\n" + target.next(member));
+        .println(
+            json ? result.end() : "Restored " + restored + ".\n" + losses + target.next(member));
     return ExitCode.DONE.number();
   }
 

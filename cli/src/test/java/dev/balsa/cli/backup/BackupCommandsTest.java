@@ -166,8 +166,8 @@ class BackupCommandsTest {
           "the snapshot",
           () -> LogScanner.of(member.directory.resolve("member")).files().sizeBytes() > 0);
       member.run("set", "b", "later");
-      assertThat(done("backup", path("backup"), "--data-dir", path("data")))
-          .contains("bytes of state files");
+      done("backup", path("backup"), "--data-dir", path("data"));
+      assertThat(LogScanner.of(directory.resolve("backup")).files().sizeBytes()).isPositive();
       done("import", "--from=127.0.0.1:" + member.ports.get(1), "--data-dir", path("imported"));
     }
     done("log", "verify", path("backup"));

@@ -11,6 +11,7 @@ import dev.balsa.kv.history.HistorySnapshot;
 import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.table.Table;
 import dev.balsa.kv.table.TableName;
 import dev.balsa.kv.table.TableSet;
 import dev.balsa.kv.table.TableSettings;
@@ -21,6 +22,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,6 +106,13 @@ public final class Snapshot {
    */
   static StoreView read(InputStream from, @Nullable StateFiles files, TableSettings settings)
       throws IOException {
+    return read(from, files, settings, /* isDamaged= */ false);
+  }
+
+  /** Like {@link #read(InputStream, StateFiles, TableSettings)}, but reads no damaged table. */
+  static StoreView read(
+      InputStream from, @Nullable StateFiles files, TableSettings settings, boolean isDamaged)
+      throws IOException {
     SnapshotInput in = new SnapshotInput(from);
     readFormat(in);
     long appliedIndex = in.varint("the applied index", 0, Long.MAX_VALUE);
@@ -114,7 +124,7 @@ public final class Snapshot {
     } else if (files == null) {
       throw in.malformed("cannot be read without its tables");
     } else {
-      view = readTotals(in, appliedIndex, revision, control, open(in, files, settings));
+      view = readTotals(in, appliedIndex, revision, control, open(in, files, settings), isDamaged);
     }
     long written = in.varint();
     in.end();
@@ -136,9 +146,16 @@ public final class Snapshot {
   }
 
   private static StoreView readTotals(
-      SnapshotInput in, long appliedIndex, long revision, ControlState control, TableSet tables)
+      SnapshotInput in,
+      long appliedIndex,
+      long revision,
+      ControlState control,
+      TableSet tables,
+      boolean isDamaged)
       throws IOException {
-    KeyIndex attachments = KeyIndex.EMPTY.withTables(tables.of(TableName.Kind.LEASED));
+    Function<List<Table>, KeyIndex> index =
+        isDamaged ? KeyIndex::ofDamaged : KeyIndex.EMPTY::withTables;
+    KeyIndex attachments = index.apply(tables.of(TableName.Kind.LEASED));
     Leases leases = control.leases().readTotals(in).withAttachments(attachments);
     History history =
         History.of(
@@ -147,9 +164,9 @@ public final class Snapshot {
             in.varint("the compact revision", 0, revision),
             in.varint("the number of changes", 0, Long.MAX_VALUE),
             in.varint("the size of the changes", 0, Long.MAX_VALUE));
-    KeyIndex keys = KeyIndex.EMPTY.withTables(tables.of(TableName.Kind.KEYS));
+    KeyIndex keys = index.apply(tables.of(TableName.Kind.KEYS));
     long count = in.varint("the number of pairs", 0, Long.MAX_VALUE);
-    if (keys.size() != count) {
+    if (!isDamaged && keys.size() != count) {
       throw in.malformed("has " + count + " keys, but its tables have " + keys.size());
     }
     return new StoreView(

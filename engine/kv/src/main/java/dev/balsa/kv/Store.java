@@ -231,7 +231,7 @@ public final class Store implements StateMachine {
     tables.restore(snapshot);
   }
 
-  private void publish(StoreView changed) {
+  void publish(StoreView changed) {
     view = changed;
     notifyListeners();
   }

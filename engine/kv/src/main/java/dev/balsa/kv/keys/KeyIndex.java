@@ -6,11 +6,14 @@ import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.table.Table;
 import dev.balsa.kv.table.TableName;
 import dev.balsa.kv.table.TableSettings;
+import dev.balsa.kv.table.TolerantScan;
 import dev.balsa.kv.tree.Tree;
+import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.node.FileJob;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +48,44 @@ public final class KeyIndex implements Iterable<KeyValue> {
   /** Returns an index without tables. */
   public static KeyIndex of(Tree pairs) {
     return new KeyIndex(KeyTables.NONE, pairs, Tree.EMPTY, 0, 0);
+  }
+
+  /**
+   * Returns an index over tables whose footers may be unreadable. Its {@link #size} reads them.
+   *
+   * @param oldestFirst all tables of one kind
+   */
+  public static KeyIndex ofDamaged(List<Table> oldestFirst) {
+    return new KeyIndex(new KeyTables(oldestFirst, -1), Tree.EMPTY, Tree.EMPTY, 0, 0);
+  }
+
+  /**
+   * Visits, in no particular order, every pair that is certain to be current.
+   *
+   * @param uncertain receives the keys of readable pairs that an unreadable entry may have replaced
+   *     or deleted, possibly more than once
+   * @param unreadable receives the ranges in which a table's entries cannot be read
+   */
+  public void scanReadable(
+      Consumer<KeyValue> visitor, Consumer<Bytes> uncertain, Consumer<KeyRange> unreadable) {
+    KeyIndex.of(written).forEach(visitor);
+    for (Table table : tables.newestFirst()) {
+      TolerantScan scan = new TolerantScan(table, Bytes.EMPTY);
+      for (TolerantScan.Item item = scan.next(); item != null; item = scan.next()) {
+        if (item instanceof TolerantScan.Gap gap) {
+          unreadable.accept(new KeyRange(gap.from(), gap.to()));
+        } else if (item instanceof TolerantScan.Row row && !row.payload().isEmpty()) {
+          KeyValue pair = KeyTables.decode(row.key(), row.payload());
+          try {
+            if (pair.equals(find(row.key()))) {
+              visitor.accept(pair);
+            }
+          } catch (CorruptFileException newerEntryUnreadable) {
+            uncertain.accept(pair.copyOfKey());
+          }
+        }
+      }
+    }
   }
 
   /** Returns the number of keys, without I/O. */

@@ -19,14 +19,20 @@ final class KeyTables {
   static final KeyTables NONE = new KeyTables(List.of());
 
   private final List<Table> newestFirst;
+
+  /** The number of keys, or -1 if the footers have not been read. */
   private final long size;
 
   /** Where the last {@link RankSearch} ended. It affects only the cost of the next one. */
   volatile Bytes searchHint = Bytes.EMPTY;
 
   KeyTables(List<Table> oldestFirst) {
+    this(oldestFirst, oldestFirst.stream().mapToLong(Table::weight).sum());
+  }
+
+  KeyTables(List<Table> oldestFirst, long size) {
     this.newestFirst = List.copyOf(oldestFirst.reversed());
-    this.size = newestFirst.stream().mapToLong(Table::weight).sum();
+    this.size = size;
   }
 
   List<Table> newestFirst() {
@@ -38,7 +44,7 @@ final class KeyTables {
   }
 
   long size() {
-    return size;
+    return size >= 0 ? size : newestFirst.stream().mapToLong(Table::weight).sum();
   }
 
   @Nullable KeyValue find(Bytes key) {

@@ -158,7 +158,6 @@ public final class TableCursor {
     return Pointer.read(body);
   }
 
-
   private byte[] read(Pointer pointer) {
     return table.read(pointer, reads++ < CACHED_READS_MAX);
   }

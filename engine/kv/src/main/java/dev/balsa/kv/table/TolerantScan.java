@@ -1,13 +1,13 @@
 package dev.balsa.kv.table;
 
-import java.util.ArrayDeque;
-import java.util.Arrays;
 import dev.balsa.core.ByteReader;
 import dev.balsa.core.Bytes;
 import dev.balsa.log.files.CorruptFileException;
+import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
-import org.jspecify.annotations.Nullable;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads what is left of a damaged {@link Table}, in key order. It returns each readable entry, and
@@ -64,7 +64,10 @@ public final class TolerantScan {
       if (frame.index == frame.block.count()) {
         path.removeLast();
       } else {
-        item = frame.block.level() == 0 ? row(frame.block, frame.index++) : child(frame, frame.index++);
+        item =
+            frame.block.level() == 0
+                ? row(frame.block, frame.index++)
+                : child(frame, frame.index++);
       }
     }
     return item;
@@ -72,8 +75,10 @@ public final class TolerantScan {
 
   private @Nullable Gap child(Frame parent, int index) {
     Block branch = parent.block;
-    Gap keys = new Gap(index == 0 ? parent.keys.from() : branch.key(index),
-        index + 1 < branch.count() ? branch.key(index + 1) : parent.keys.to());
+    Gap keys =
+        new Gap(
+            index == 0 ? parent.keys.from() : branch.key(index),
+            index + 1 < branch.count() ? branch.key(index + 1) : parent.keys.to());
     return enter(() -> TableCursor.childPointer(branch, index), keys);
   }
 
@@ -96,7 +101,10 @@ public final class TolerantScan {
     ByteReader body = leaf.body(index);
     Bytes payload = body.bytes("payload");
     try {
-      Bytes value = body.bool("is separate") ? Bytes.wrap(table.read(Pointer.read(body), false)) : body.rest();
+      Bytes value =
+          body.bool("is separate")
+              ? Bytes.wrap(table.read(Pointer.read(body), false))
+              : body.rest();
       return new Row(key, leaf.weightBefore(index + 1) - leaf.weightBefore(index), payload, value);
     } catch (CorruptFileException unreadable) {
       return new Gap(key, Bytes.wrap(Arrays.copyOf(key.toArray(), key.length() + 1)));

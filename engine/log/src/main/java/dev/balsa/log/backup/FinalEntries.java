@@ -26,15 +26,20 @@ final class FinalEntries {
   private long lastIndex;
   private long nextIndex;
 
+  /** Whether corruption may hide entries that follow the snapshot. */
+  private boolean hasGap;
+
   private FinalEntries(long nextIndex) {
     this.nextIndex = nextIndex;
   }
 
   /**
-   * Visits the entries in order, up to the given index. The files must be intact and must not
-   * change.
+   * Visits the entries in order, up to the given index. The files must not change. Entries after
+   * corruption are omitted, unless the snapshot covers the corrupt part.
+   *
+   * @return whether corruption may have hidden entries
    */
-  static void forEach(LogScanner log, LogId snapshot, long toIndex, Visitor visitor)
+  static boolean forEach(LogScanner log, LogId snapshot, long toIndex, Visitor visitor)
       throws IOException {
     FinalEntries entries = new FinalEntries(snapshot.index() + 1);
     log.cat(entries::note);
@@ -42,13 +47,14 @@ final class FinalEntries {
     if (run != null && run.getValue() != snapshot.term()) {
       // The member received a snapshot that conflicts with its log and had not yet discarded the
       // log (§7).
-      return;
+      return entries.hasGap;
     }
     try {
       log.cat(item -> entries.visit(item, toIndex, visitor));
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());
     }
+    return entries.hasGap;
   }
 
   private void note(LogItem item) {
@@ -56,10 +62,17 @@ final class FinalEntries {
       endWith(appended.entry().index(), appended.entry().term());
     } else if (item instanceof LogItem.StartMoved moved && moved.resets()) {
       endWith(moved.start().index(), moved.start().term());
+    } else if (item instanceof LogItem.Corruption) {
+      hasGap = true;
     }
   }
 
   private void endWith(long index, long term) {
+    // The corrupt part may have overwritten earlier entries, so later ones need not follow those.
+    hasGap &= index >= nextIndex;
+    if (hasGap) {
+      return;
+    }
     terms.tailMap(index, true).clear();
     if (terms.isEmpty() || terms.lastEntry().getValue() != term) {
       terms.put(index, term);

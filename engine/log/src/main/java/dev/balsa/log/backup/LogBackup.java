@@ -1,7 +1,6 @@
 package dev.balsa.log.backup;
 
 import static dev.balsa.log.directory.StagedDirectory.MANIFEST;
-import static java.util.stream.Collectors.toSet;
 
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.EntryKind;
@@ -16,30 +15,17 @@ import dev.balsa.log.directory.FileFormats;
 import dev.balsa.log.directory.StagedDirectory;
 import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
-import dev.balsa.log.files.FileList;
-import dev.balsa.log.files.ListedFile;
-import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
-import dev.balsa.log.segments.LogWalk;
 import dev.balsa.log.segments.SegmentHeader;
-import dev.balsa.log.snapshots.SnapshotHeader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Properties;
-import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * A backup directory with the latest snapshot and the log of one member. It is independent of the
@@ -65,15 +51,7 @@ public record LogBackup(
     long lastIndex,
     long stateFileBytes,
     List<String> voterAddresses) {
-  /*
-   * Snapshots, lists and state files are immutable, so they are hard-linked. Segment files are
-   * recycled, so they are copied. A running member modifies its files concurrently, so the copy is
-   * verified as at startup and retried if verification fails. The snapshot is linked after the
-   * segments, so that it is at least as recent as the start of the copied log. A retry keeps the
-   * state files, whose names determine their contents, so each attempt has less to copy.
-   */
   private static final int FORMAT = 1;
-  private static final int ATTEMPTS_MAX = 10;
 
   /** Makes a defensive copy of the list. */
   public LogBackup {
@@ -82,8 +60,8 @@ public record LogBackup(
 
   /**
    * Creates and verifies a backup of a data directory. The member may be running. The backup
-   * contains every entry that was durable on the member before the call. Of state files, only the
-   * sizes are verified.
+   * contains every entry that was durable on the member before the call. It shares no file with the
+   * data directory.
    *
    * @param destination the target directory, which must be empty or not exist
    * @param highestLevel the highest cluster level that the build supports
@@ -101,7 +79,8 @@ public record LogBackup(
           "no log found in " + directory + "; specify the data directory of a member");
     }
     try (StagedDirectory staged = new StagedDirectory(destination)) {
-      LogScanner.Verdict copied = copy(directory, staged.path());
+      LogScanner.Verdict copied =
+          BackupCopy.copy(FileDisk.at(directory), FileDisk.at(staged.path()));
       if (copied.lastIndex() == 0) {
         throw new IllegalArgumentException(
             "the member in " + directory + " has no data yet; back up another member");
@@ -115,32 +94,6 @@ public record LogBackup(
       sync(staged.path(), FileDisk.at(staged.path()).list());
       staged.publish();
       return backup;
-    }
-  }
-
-  private static LogScanner.Verdict copy(Path from, Path to) throws IOException {
-    LogScanner copy = LogScanner.of(to);
-    for (int attempt = 1; ; attempt++) {
-      try {
-        delete(to, name -> !ListedFile.isStateFile(name));
-        copySegments(from, to);
-        linkSnapshots(from, to);
-        LogScanner.Verdict verdict = verifyLog(copy);
-        linkStateFiles(from, to, verdict.files());
-        requireIntact(copy.verifyFiles(verdict.files(), /* readsContents= */ false));
-        return verdict;
-      } catch (NoSuchFileException deleted) {
-        if (attempt == ATTEMPTS_MAX) {
-          throw new IOException(
-              "the member replaces its files faster than they can be copied; back up to the"
-                  + " member's volume, and copy that backup",
-              deleted);
-        }
-      } catch (CorruptLogException changedMeanwhile) {
-        if (attempt == ATTEMPTS_MAX) {
-          throw changedMeanwhile;
-        }
-      }
     }
   }
 
@@ -171,8 +124,8 @@ public record LogBackup(
       Instant time = Instant.parse(manifest.getProperty("time", ""));
       List<String> voters = manifest.getProperty("voters", "").lines().toList();
       LogScanner scanner = LogScanner.of(directory);
-      LogScanner.Verdict verdict = verifyLog(scanner);
-      requireIntact(scanner.verifyFiles(verdict.files(), /* readsContents= */ true));
+      LogScanner.Verdict verdict = BackupCopy.verifyLog(scanner);
+      BackupCopy.requireIntact(scanner.verifyFiles(verdict.files(), /* readsContents= */ true));
       LogBackup found = of(verdict, directory, id, time, level(scanner, verdict), voters);
       // Without the manifest, a truncated log is indistinguishable from a torn write.
       if (found.lastIndex != lastIndex) {
@@ -213,20 +166,6 @@ public record LogBackup(
     return level[0];
   }
 
-  private static LogScanner.Verdict verifyLog(LogScanner scanner) throws IOException {
-    LogScanner.Verdict verdict = scanner.verify();
-    requireIntact(verdict.findings());
-    return verdict;
-  }
-
-  private static void requireIntact(List<? extends LogItem> findings) throws CorruptLogException {
-    for (LogItem finding : findings) {
-      if (finding instanceof LogItem.Corruption corruption) {
-        throw corruption.toException();
-      }
-    }
-  }
-
   private static LogBackup of(
       LogScanner.Verdict verdict,
       Path directory,
@@ -240,80 +179,7 @@ public record LogBackup(
         directory, id, time, level, snapshotIndex, lastIndex, verdict.files().sizeBytes(), voters);
   }
 
-  private static List<Long> segments(Path directory) throws IOException {
-    Disk disk = FileDisk.at(directory);
-    return LogWalk.ids(disk, disk.list());
-  }
-
-  private static void copySegments(Path from, Path to) throws IOException {
-    List<Long> ids = segments(from);
-    long id = ids.getFirst();
-    while (id <= ids.getLast()) {
-      boolean wasOpen = id == ids.getLast();
-      String name = SegmentHeader.fileName(id);
-      Files.copy(from.resolve(name), to.resolve(name), StandardCopyOption.REPLACE_EXISTING);
-      if (wasOpen) {
-        ids = segments(from);
-      }
-      // If the member finished the segment during the copy, copy it again.
-      if (!wasOpen || id == ids.getLast()) {
-        id++;
-      }
-    }
-  }
-
-  private static void linkSnapshots(Path from, Path to) throws IOException {
-    for (String name : FileDisk.at(from).list()) {
-      if (SnapshotHeader.isSnapshot(name) || (FileList.isList(name) && !name.endsWith(".new"))) {
-        link(from, to, name);
-      }
-    }
-  }
-
-  /**
-   * Makes the state files of the target those of the list, except for any that the member has lost.
-   *
-   * @throws NoSuchFileException if the member has replaced one; all others have been linked
-   */
-  private static void linkStateFiles(Path from, Path to, FileList list) throws IOException {
-    Set<String> listed = list.files().stream().map(ListedFile::fileName).collect(toSet());
-    delete(to, name -> ListedFile.isStateFile(name) && !listed.contains(name));
-    Set<ListedFile> missing = new HashSet<>();
-    // Small files tend to be replaced soonest.
-    for (ListedFile file :
-        list.files().stream().sorted(Comparator.comparingLong(ListedFile::sizeBytes)).toList()) {
-      try {
-        if (!FileChecks.exists(to.resolve(file.fileName()))) {
-          link(from, to, file.fileName());
-        }
-      } catch (NoSuchFileException deleted) {
-        missing.add(file);
-      }
-    }
-    if (!missing.isEmpty() && Collections.disjoint(missing, LogScanner.of(from).files().files())) {
-      throw new NoSuchFileException(missing.iterator().next().fileName());
-    }
-  }
-
-  /** Creates a hard link to an immutable file, or a copy if that is not possible. */
-  static void link(Path from, Path to, String name) throws IOException {
-    try {
-      Files.createLink(to.resolve(name), from.resolve(name));
-    } catch (FileSystemException | UnsupportedOperationException otherVolume) {
-      Files.copy(from.resolve(name), to.resolve(name));
-    }
-  }
-
-  private static void delete(Path directory, Predicate<String> isObsolete) throws IOException {
-    Disk disk = FileDisk.at(directory);
-    for (String name : disk.list()) {
-      if (isObsolete.test(name)) {
-        disk.delete(name);
-      }
-    }
-  }
-
-  /** Syncs the contents of files, which may be links to a read-only backup. */
+  /** Syncs the contents of files. */
   static void sync(Path directory, List<String> names) throws IOException {
     Disk disk = FileDisk.at(directory);
     for (String name : names) {

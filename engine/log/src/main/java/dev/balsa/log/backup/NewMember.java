@@ -24,6 +24,7 @@ import dev.balsa.log.snapshots.SnapshotScan;
 import dev.balsa.log.snapshots.SnapshotWriter;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -105,7 +106,7 @@ public record NewMember(
             log.append(new HardState(term, HardState.NONE), List.of());
             if (snapshot != null) {
               data.raiseLevel(snapshot.configuration().level());
-              link(backup.directory(), staged.path(), found.files());
+              transfer(backup.directory(), staged.path(), found.files(), /* keepsSource= */ true);
               String name = SnapshotHeader.fileName(snapshot);
               try (Disk.File file = FileDisk.at(backup.directory()).open(name)) {
                 SnapshotScan scan = SnapshotScan.of(name, file, null);
@@ -142,7 +143,7 @@ public record NewMember(
         (data, log) -> {
           log.append(new HardState(1, HardState.NONE), List.of());
           if (files != null) {
-            link(target.scratch(), target.staged().path(), files);
+            transfer(target.scratch(), target.staged().path(), files, /* keepsSource= */ false);
           }
           begin(log, new LogId(1, 1), data.level(), snapshot, files);
           append(log, 1, commands);
@@ -152,6 +153,11 @@ public record NewMember(
   /** Returns the {@link Bootstrap#unformed} ID that {@link #restore} assigns to the directory. */
   public long unformedId(LogBackup backup, long toIndex, List<Bytes> commands) {
     return bootstrap(origin(commands, backup.id(), toIndex)).id();
+  }
+
+  /** Returns the {@link Bootstrap#unformed} ID that {@link #beginWith} assigns to the directory. */
+  public long unformedId(long stateHash, List<Bytes> commands) {
+    return bootstrap(origin(commands, stateHash)).id();
   }
 
   /** Includes the commands, because members that applied different ones would diverge. */
@@ -182,11 +188,19 @@ public record NewMember(
     staged.publish();
   }
 
-  /** Must follow the opening of the log, which deletes unlisted files. */
-  private static void link(Path from, Path to, FileList files) throws IOException {
+  /**
+   * Must follow the opening of the log, which deletes unlisted files. A backup's files are copied,
+   * because a hard link would share the member's later damage with the backup.
+   */
+  private static void transfer(Path from, Path to, FileList files, boolean keepsSource)
+      throws IOException {
     List<String> names = files.files().stream().map(ListedFile::fileName).toList();
     for (String name : names) {
-      LogBackup.link(from, to, name);
+      if (keepsSource) {
+        Files.copy(from.resolve(name), to.resolve(name));
+      } else {
+        Files.move(from.resolve(name), to.resolve(name));
+      }
     }
     LogBackup.sync(to, names);
   }

@@ -31,7 +31,6 @@ import dev.balsa.testing.files.CrashPoints.Result;
 import dev.balsa.testing.files.Volume;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -41,10 +40,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Interrupts each command that creates, copies or replaces a directory. */
 @QuickTest
@@ -223,11 +222,8 @@ class DirectoryCrashPointsTest {
     assertThat(found.lastIndex()).isEqualTo(12);
   }
 
-  /** On another volume, linking fails and the files are copied. */
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void backupTransfersEachFileOnceWhileTheMemberReplacesOthers(boolean isOtherVolume)
-      throws IOException {
+  @Test
+  void backupTransfersEachFileOnceWhileTheMemberReplacesOthers() throws IOException {
     Volume volume = new Volume();
     Path directory = volume.root().resolve("data");
     Path backup = volume.root().resolve("backup");
@@ -236,23 +232,22 @@ class DirectoryCrashPointsTest {
     try (DataDirectory data = open(directory);
         SegmentedLog log = data.openLog(SMALL)) {
       snapshot(log, 2, "a", "deleted", "large-and-kept", "obsolete-later");
-      AtomicBoolean isLink = new AtomicBoolean();
+      AtomicInteger snapshotAndList = new AtomicInteger();
       volume.listen((step, needsSpace) -> {
         if (step.matches("create /backup/.*\\.state")) {
-          if (isOtherVolume && !isLink.getAndSet(!isLink.get())) {
-            throw new FileSystemException(step, null, "Invalid cross-device link");
-          }
           transferred.add(step.replaceAll(".*/|\\.state", ""));
           if (transferred.size() == 1) {
-            snapshot(log, 3, "large-and-kept", "new", "obsolete-later");
-          } else if (transferred.size() == 3) {
             snapshot(log, 4, "large-and-kept", "new");
           }
+        } else if (step.startsWith("create /backup/unfinished/")
+            && !step.endsWith(".segment")
+            && snapshotAndList.incrementAndGet() == 2) {
+          snapshot(log, 3, "large-and-kept", "new", "obsolete-later");
         }
       });
       backUp(directory, backup);
     }
-    assertThat(transferred).containsExactly("a", "large-and-kept", "obsolete-later", "new");
+    assertThat(transferred).containsExactly("large-and-kept", "obsolete-later", "new");
     assertThat(LogBackup.open(backup, ClusterLevel.LATEST).snapshotIndex()).isEqualTo(4);
     assertThat(CrashPoints.files(backup).keySet())
         .filteredOn(ListedFile::isStateFile)

@@ -26,6 +26,7 @@ import dev.balsa.log.snapshots.SnapshotReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -282,26 +283,33 @@ class LogBackupTest {
   }
 
   @Test
-  void backupAndRestoreLinkStateFiles() throws IOException {
+  void backupSurvivesDamageToItsSourceAndToRestoredMember() throws IOException {
     append(1, 1, "a");
     snapshot(1, 1, "file");
     LogBackup backup = backup();
     Path restored = newDirectory();
     member(restored).restore(LogBackup.open(backup.directory(), ClusterLevel.LATEST), 1, List.of());
     assertThat(backup.stateFileBytes()).isEqualTo(4);
-    for (Path other : List.of(backup.directory(), restored)) {
-      assertThat(
-              Files.isSameFile(other.resolve("file.state"), directory.path().resolve("file.state")))
-          .isTrue();
+    for (Path other : List.of(directory.path(), restored)) {
+      for (String name : FileDisk.at(backup.directory()).list()) {
+        if (Files.exists(other.resolve(name))) {
+          Files.write(other.resolve(name), new byte[4], StandardOpenOption.WRITE);
+        }
+      }
     }
+    assertThat(LogBackup.open(backup.directory(), ClusterLevel.LATEST)).isEqualTo(backup);
   }
 
   @Test
-  void backupVerifiesSizesOfStateFilesAndRestoreTheirContents() throws IOException {
+  void backupAndRestoreVerifyStateFiles() throws IOException {
     append(1, 1, "a");
     snapshot(1, 1, "file");
-    Path file = Files.writeString(directory.path().resolve("file.state"), "fill");
     Path backup = backup().directory();
+    Path file = Files.writeString(directory.path().resolve("file.state"), "fill");
+    assertThatThrownBy(this::backup)
+        .isInstanceOf(CorruptLogException.class)
+        .hasMessageContainingAll("file.state", "does not match its checksum");
+    Files.writeString(backup.resolve("file.state"), "fill");
     assertThatThrownBy(() -> LogBackup.open(backup, ClusterLevel.LATEST))
         .isInstanceOf(CorruptBackupException.class)
         .hasMessageContainingAll("file.state", "does not match its checksum");

@@ -27,11 +27,13 @@ import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.node.driver.SnapshotContent;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Creates the members of a new cluster from existing data. Restores, imports, and recoveries all
@@ -64,6 +66,30 @@ public final class NewCluster {
   public record Imported(
       ImportDirectory directory, StoreBuilder.Built store, RestoreRequest request)
       implements Source {}
+
+  /**
+   * The readable part of damaged data.
+   *
+   * @param directory the new member's directory, in which the store was built
+   * @param request how to raise the revision
+   */
+  public record Salvaged(ImportDirectory directory, Salvage salvage, RestoreRequest request)
+      implements Source {
+    /** Differs between members that could read different parts, so they reject each other. */
+    private long stateHash() {
+      return salvage.store().view().stateHash() + salvage.appliedIndex();
+    }
+
+    private List<Bytes> commands() {
+      return Stream.concat(salvage.machineCommands().stream(), Stream.of(restoreCommand(request)))
+          .toList();
+    }
+
+    private void writeSnapshot(OutputStream out) throws IOException {
+      salvage.machines().writeTo(out);
+      salvage.store().snapshot().writeTo(out);
+    }
+  }
 
   /**
    * The data directory of a stopped member, which becomes the only voter. It keeps all its entries,
@@ -120,6 +146,13 @@ public final class NewCluster {
               store.files(),
               store.view().stateHash(),
               List.of(restoreCommand(request)));
+      case Salvaged salvaged ->
+          target.beginWith(
+              salvaged.directory(),
+              SnapshotContent.of(salvaged::writeSnapshot)::writeTo,
+              salvaged.salvage().store().files(),
+              salvaged.stateHash(),
+              salvaged.commands());
       case Survivor survivor -> recover(cluster.name(survivor.formerName()), target);
     }
   }
@@ -163,13 +196,13 @@ public final class NewCluster {
     return switch (source) {
       case Backup(LogBackup backup, long toIndex, RestoreRequest request) -> {
         long id = target.unformedId(backup, toIndex, List.of(restoreCommand(request)));
-        // Members that were restored before this one may already run at the former addresses.
-        List<String> running =
-            backup.voterAddresses().parallelStream()
-                .filter(address -> listens(address) && !hasOrigin(address, id, cluster))
-                .toList();
-        yield 2 * running.size() > backup.voterAddresses().size() ? running : List.of();
+        yield runningMajority(backup.voterAddresses(), id, cluster);
       }
+      case Salvaged salvaged ->
+          runningMajority(
+              salvaged.salvage().voterAddresses(),
+              target.unformedId(salvaged.stateHash(), salvaged.commands()),
+              cluster);
       case Survivor survivor -> {
         DirectorySummary data = survivor.data();
         List<Long> running = listeningVoters(data);
@@ -180,6 +213,16 @@ public final class NewCluster {
       }
       case Imported imported -> List.of();
     };
+  }
+
+  private static List<String> runningMajority(
+      List<String> voters, long unformedId, MemberConfig cluster) {
+    // Members that were restored before this one may already run at the former addresses.
+    List<String> running =
+        voters.parallelStream()
+            .filter(address -> listens(address) && !hasOrigin(address, unformedId, cluster))
+            .toList();
+    return 2 * running.size() > voters.size() ? running : List.of();
   }
 
   private static boolean listens(String address) {

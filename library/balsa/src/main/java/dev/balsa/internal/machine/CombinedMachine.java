@@ -20,6 +20,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -298,6 +299,36 @@ public final class CombinedMachine implements StateMachine {
     machines = restored;
     schemas = announced;
     snapshotProblem = null;
+  }
+
+  /**
+   * Reads the part of a snapshot that precedes the store's, without loading the state machines.
+   *
+   * @param snapshot a stream that supports {@link InputStream#mark}
+   * @return writes the same part
+   */
+  public static FrozenState readHeader(InputStream snapshot) throws IOException {
+    snapshot.mark(MARK.length());
+    if (!Bytes.wrap(snapshot.readNBytes(MARK.length())).equals(MARK)) {
+      snapshot.reset();
+      return out -> {};
+    }
+    DataInputStream in = new DataInputStream(snapshot);
+    int level = in.readInt();
+    Map<String, SavedState> saved = new TreeMap<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      saved.put(in.readUTF(), new SavedState(in.readInt(), read(in)));
+    }
+    List<Map.Entry<Subject, Bytes>> announced = new ArrayList<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      announced.add(Map.entry(new Subject(in.readUTF(), in.readLong()), read(in)));
+    }
+    return out -> writeHeader(new DataOutputStream(out), level, saved, announced);
+  }
+
+  /** Returns whether a command is for the store rather than the application's state machines. */
+  public static boolean isForStore(Bytes command) {
+    return !SchemaAnnouncement.HEADER.matches(command) && !MachineCommand.HEADER.matches(command);
   }
 
   private static void load(DataInputStream in, Map<String, RunningMachine<?, ?, ?>> into)

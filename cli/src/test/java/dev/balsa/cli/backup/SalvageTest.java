@@ -1,0 +1,129 @@
+package dev.balsa.cli.backup;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.cli.Run;
+import dev.balsa.cli.backup.BackupCommandsTest.Sum;
+import dev.balsa.cli.server.InProcessMember;
+import dev.balsa.core.Bytes;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.StoreMemory;
+import dev.balsa.log.disk.FileDisk;
+import dev.balsa.testing.Ports;
+import dev.balsa.testing.SystemTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+@SystemTest
+class SalvageTest {
+  @TempDir Path directory;
+
+  private final MemberConfig cluster =
+      MemberConfig.at("127.0.0.1:" + Ports.reserve())
+          .settings(InProcessMember.SETTINGS.with(new StoreMemory(0, 1 << 20, 1 << 20)))
+          .machine(Sum::new);
+  private long revision;
+
+  @BeforeEach
+  void backUp() throws Exception {
+    try (EmbeddedMember former = cluster.directory(directory.resolve("data")).start(1)) {
+      var names = former.map("names", String.class);
+      former.machine(Sum.class).apply(1L);
+      names.put("kept", "intact");
+      names.put("lost", "outdated");
+      names.put("lost", "DAMAGED" + "x".repeat(5000));
+      former.raftNode().reclaimSpace().get();
+      former.machine(Sum.class).apply(10L);
+      names.put("recent", "FIRST" + "x".repeat(5000));
+      names.put("kept", "SECOND");
+      former.machine(Sum.class).apply(100L);
+      revision = former.store().revision();
+      former.backUp(directory.resolve("backup"));
+      assertThat(salvage("backup", "--json").err()).contains("--force");
+    }
+  }
+
+  private Run salvage(String source, String flag) {
+    return Run.of(
+        "restore",
+        directory.resolve(source).toString(),
+        "--salvage",
+        "--data-dir=" + directory.resolve("new"),
+        "--id=1",
+        "--members=1=" + cluster.member(1).address(),
+        flag);
+  }
+
+  private static JsonNode json(Run run) {
+    assertThat(run.code()).as(run.err()).isZero();
+    return JsonMapper.shared().readTree(run.out());
+  }
+
+  private void damage(String source, String suffix, String text) throws IOException {
+    int damaged = 0;
+    for (String name : FileDisk.at(directory.resolve(source)).list()) {
+      Path file = directory.resolve(source).resolve(name);
+      if (name.contains(suffix)) {
+        byte[] bytes = Files.readAllBytes(file);
+        int at = new String(bytes, ISO_8859_1).indexOf(text);
+        if (at >= 0) {
+          bytes[at] ^= 1;
+          Files.write(file, bytes);
+          damaged++;
+        }
+      }
+    }
+    assertThat(damaged).isPositive();
+  }
+
+  @Test
+  void losesOnlyTheKeyWhoseValueIsDamaged() throws IOException {
+    damage("data", ".state", "DAMAGED");
+    JsonNode result = json(salvage("data", "--json"));
+    assertThat(result.get("logComplete").asBoolean()).isTrue();
+    assertThat(result.get("lostRanges")).isEmpty();
+    assertThat(result.get("lostKeys")).hasSize(1);
+    byte[] key = Base64.getDecoder().decode(result.get("lostKeys").get(0).asString());
+    assertThat(Bytes.wrap(key).utf8()).contains("lost");
+    try (EmbeddedMember restored = cluster.directory(directory.resolve("new")).start(1)) {
+      assertThat(restored.machine(Sum.class).apply(1000L)).isEqualTo(1111);
+      var names = restored.map("names", String.class);
+      assertThat(names.get("lost")).isNull();
+      assertThat(names.get("kept")).isEqualTo("SECOND");
+      assertThat(names.get("recent")).startsWith("FIRST");
+      assertThat(restored.store().view().compactRevision()).isGreaterThan(revision + 1_000_000_000);
+    }
+  }
+
+  @Test
+  void stopsAtCorruptEntryAndSaysSo() throws IOException {
+    damage("backup", ".segment", "FIRST");
+    assertThat(salvage("backup", "--force").out()).contains("No entry after", "log is corrupt");
+    try (EmbeddedMember restored = cluster.directory(directory.resolve("new")).start(1)) {
+      assertThat(restored.machine(Sum.class).apply(1000L)).isEqualTo(1011);
+      var names = restored.map("names", String.class);
+      assertThat(names.get("lost")).startsWith("DAMAGED");
+      assertThat(names.get("kept")).isEqualTo("intact");
+      assertThat(names.get("recent")).isNull();
+    }
+  }
+
+  @Test
+  void stopsAtEntryThatNeedsDamagedKeyTable() throws IOException {
+    damage("backup", "keys", "balsatb");
+    JsonNode result = json(salvage("backup", "--json"));
+    assertThat(result.get("logComplete").asBoolean()).isFalse();
+    assertThat(result.get("lastIndex").asLong()).isLessThan(result.get("lastKnownIndex").asLong());
+    assertThat(result.get("lostRanges").toString())
+        .isEqualTo("[{\"key\":\"\",\"rangeEnd\":\"AA==\"}]");
+  }
+}

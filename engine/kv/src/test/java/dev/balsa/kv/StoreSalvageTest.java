@@ -1,0 +1,117 @@
+package dev.balsa.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Entry;
+import dev.balsa.core.EntryKind;
+import dev.balsa.kv.requests.AuthRequest;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.table.MemoryFiles;
+import dev.balsa.kv.table.TableSettings;
+import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.files.StateDirectory;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StoreSalvageTest {
+  private static final int KEYS = 40;
+
+  @TempDir Path directory;
+
+  private final TableMember member = new TableMember(MemoryFiles.tinySettings(1));
+  private final Store model = new Store();
+  private final ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+
+  private record Salvaged(StoreView view, StoreSalvage.Losses losses) {}
+
+  @BeforeEach
+  void write() throws IOException {
+    apply(new LeaseGrantRequest(7, 60));
+    apply(new AuthRequest.RoleAdd("reader"));
+    apply(new AuthRequest.UserAdd("ann", Bytes.utf8("hash"), false));
+    SplittableRandom random = new SplittableRandom(1);
+    for (int i = 1; i <= 150; i++) {
+      String key = "k" + random.nextInt(KEYS);
+      apply(
+          random.nextInt(4) == 0
+              ? Fixtures.delete(key, "")
+              : Fixtures.put(key, "v".repeat(random.nextInt(40)) + i).withLease(i % 2 * 7L));
+      if (i % 50 == 0) {
+        snapshot.reset();
+        member.store.freeze().writeTo(snapshot);
+        member.freeze();
+        member.spill();
+      }
+    }
+  }
+
+  private void apply(Request request) {
+    Bytes command = Commands.encode(request, StoreLimits.DEFAULT);
+    Entry entry = new Entry(model.appliedIndex() + 1, 1, EntryKind.COMMAND, command);
+    model.apply(entry);
+    member.store.apply(entry);
+  }
+
+  private Salvaged salvage(long batchBytes) throws IOException {
+    Store store = new Store();
+    StoreSalvage.restore(
+        store,
+        new ByteArrayInputStream(snapshot.toByteArray()),
+        member.files.list(),
+        TableSettings.IN_MEMORY);
+    StoreBuilder builder =
+        new StoreBuilder(TableSettings.IN_MEMORY, new StateDirectory(FileDisk.at(directory)));
+    StoreSalvage.Losses losses = StoreSalvage.copy(store.view(), builder, batchBytes);
+    return new Salvaged(builder.build().view(), losses);
+  }
+
+  @Test
+  void copiesAllOfAnIntactStoreInSmallBatches() throws IOException {
+    Salvaged salvaged = salvage(1000);
+    StoreView view = salvaged.view();
+    assertThat(salvaged.losses().keys()).isEmpty();
+    assertThat(salvaged.losses().ranges()).isEmpty();
+    assertThat(view.tree()).containsExactlyElementsOf(model.view().tree());
+    assertThat(view.revision()).isEqualTo(model.revision());
+    assertThat(view.auth().hash()).isEqualTo(model.view().auth().hash());
+    assertThat(view.leases().all()).isEqualTo(model.view().leases().all());
+    assertThat(view.leases().keys(7)).isNotEmpty().isEqualTo(model.view().leases().keys(7));
+  }
+
+  @Test
+  void everyKeyIsCurrentOrReportedWhereverATableIsDamaged() throws IOException {
+    int named = 0;
+    int unnamed = 0;
+    for (String name : member.files.list().names()) {
+      byte[] table = member.files.bytes(name);
+      for (int at = table.length - 1; at >= 0; at -= 97) {
+        table[at] ^= 1;
+        Salvaged salvaged = salvage(Long.MAX_VALUE);
+        table[at] ^= 1;
+        for (int i = 0; i < KEYS; i++) {
+          Bytes key = Bytes.utf8("k" + i);
+          KeyValue pair = salvaged.view().get(key);
+          if (pair == null && salvaged.losses().keys().contains(key)) {
+            named++;
+          } else if (pair == null
+              && salvaged.losses().ranges().stream().anyMatch(range -> range.contains(key))) {
+            unnamed++;
+          } else {
+            assertThat(pair).as("byte %s of %s", at, name).isEqualTo(model.view().get(key));
+          }
+        }
+      }
+    }
+    assertThat(named).isPositive();
+    assertThat(unnamed).isPositive();
+  }
+}
