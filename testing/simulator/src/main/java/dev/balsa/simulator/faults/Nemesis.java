@@ -74,6 +74,9 @@ public final class Nemesis {
         .plan()
         .faults()
         .forEach((fault, meanNanos) -> strikeLater(fault, meanNanos, random.fork(fault.label())));
+    if (world.plan().disk().tables()) {
+      new LiveBackups(world, this, random.fork("backups")).startLater();
+    }
   }
 
   /** Stops injecting faults; existing faults remain. */

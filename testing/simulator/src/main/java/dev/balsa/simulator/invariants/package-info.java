@@ -82,6 +82,8 @@
  * 0097</td><td>machine.StateFileCheck</td></tr>
  * <tr><td>a corrupt table is repaired under the same ID</td><td>decision
  * 0098</td><td>faults.TableCorruptions</td></tr>
+ * <tr><td>a backup restores a state that the cluster had</td><td>decision
+ * 0034</td><td>faults.LiveBackups</td></tr>
  * <tr><td>the cluster level never decreases</td><td>cluster levels</td><td>LevelNeverDecreases</td></tr>
  * <tr><td>every member supports a raised level</td><td>cluster levels</td><td>RaiseIsSupported</td></tr>
  * <tr><td>no data is above the cluster level</td><td>cluster levels</td><td>WritesAtClusterLevel</td></tr>
