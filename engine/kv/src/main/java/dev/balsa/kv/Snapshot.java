@@ -11,6 +11,7 @@ import dev.balsa.kv.history.HistorySnapshot;
 import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.table.Table;
 import dev.balsa.kv.table.TableName;
 import dev.balsa.kv.table.TableSet;
 import dev.balsa.kv.table.TableSettings;
@@ -22,6 +23,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.function.Consumer;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,13 +104,15 @@ public final class Snapshot {
    *
    * @param files the files of the snapshot, or null if the caller has none
    * @param beforeKeys receives a history that is in tables, before any key table is read
+   * @param isDamaged whether to read no key table, and so accept damaged ones
    * @throws IOException if the stream cannot be read or does not contain exactly one view
    */
   static StoreView read(
       InputStream from,
       @Nullable StateFiles files,
       TableSettings settings,
-      Consumer<History> beforeKeys)
+      Consumer<History> beforeKeys,
+ boolean isDamaged)
       throws IOException {
     SnapshotInput in = new SnapshotInput(from);
     readFormat(in);
@@ -120,7 +125,7 @@ public final class Snapshot {
     } else if (files == null) {
       throw in.malformed("cannot be read without its tables");
     } else {
-      view = readTotals(in, appliedIndex, revision, control, open(in, files, settings), beforeKeys);
+      view = readTotals(in, appliedIndex, revision, control, open(in, files, settings), beforeKeys, isDamaged);
     }
     long written = in.varint();
     in.end();
@@ -147,7 +152,7 @@ public final class Snapshot {
       long revision,
       ControlState control,
       TableSet tables,
-      Consumer<History> beforeKeys)
+      Consumer<History> beforeKeys, boolean isDamaged)
       throws IOException {
     Leases leases = control.leases().readTotals(in);
     History history =
@@ -158,10 +163,12 @@ public final class Snapshot {
             in.varint("the number of changes", 0, Long.MAX_VALUE),
             in.varint("the size of the changes", 0, Long.MAX_VALUE));
     beforeKeys.accept(history);
-    leases = leases.withAttachments(KeyIndex.EMPTY.withTables(tables.of(TableName.Kind.LEASED)));
-    KeyIndex keys = KeyIndex.EMPTY.withTables(tables.of(TableName.Kind.KEYS));
+    Function<List<Table>, KeyIndex> index =
+        isDamaged ? KeyIndex::ofDamaged : KeyIndex.EMPTY::withTables;
+    leases = leases.withAttachments(index.apply(tables.of(TableName.Kind.LEASED)));
+    KeyIndex keys = index.apply(tables.of(TableName.Kind.KEYS));
     long count = in.varint("the number of pairs", 0, Long.MAX_VALUE);
-    if (keys.size() != count) {
+    if (!isDamaged && keys.size() != count) {
       throw in.malformed("has " + count + " keys, but its tables have " + keys.size());
     }
     return new StoreView(

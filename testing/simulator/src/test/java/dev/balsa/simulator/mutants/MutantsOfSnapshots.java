@@ -87,11 +87,8 @@ final class MutantsOfSnapshots {
               "S2",
               "snapshot not restored at startup",
               NODE + "driver/Applier.java",
-              """
-              restore(startsFrom);
-                    startsFrom = null;\
-              """,
-              "      startsFrom = null;"),
+              "this.unrestored = startsFrom;",
+              ""),
           usual(
               "S3",
               "snapshot from the leader not restored",

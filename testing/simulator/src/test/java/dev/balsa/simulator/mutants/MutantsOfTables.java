@@ -67,7 +67,7 @@ final class MutantsOfTables {
               "TB7",
               "spill omits the pairs whose changes are compacted",
               KV + "history/ChangeSpill.java",
-              "pairsInMemory.forEach(pair -> addIfCompacted(pair, all));",
+              "pairsInMemory.forEach(pair -> addIfCompacted(history, pair, all));",
               ""),
           usual(
               "TB8",
