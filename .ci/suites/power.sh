@@ -11,7 +11,7 @@ prepare() {
 run() {
   local cuts=${POWER_CUTS:-100} code
   # The tests run the balsa command of the same checkout as the server, bin/balsa-etcd.
-  run_matrix power -cuts "$cuts" -balsa "$(dirname "$server")/../balsa" -test.timeout "$((15 + cuts / 2))m"
+  run_matrix power -cuts "$cuts" -balsa "$(dirname "$server")/../balsa" -test.timeout "$((15 + cuts))m"
   code=$?
   sed -n 's/^SUMMARY /    /p' "$work/power.log"
   return $code

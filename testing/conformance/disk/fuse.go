@@ -18,7 +18,8 @@ import (
 // sync itself arrives.
 func (d *Disk) Mount(directory string, directIO bool) (*fuse.Server, error) {
 	options := fuse.MountOptions{
-		DirectMountStrict: true, DisableXAttrs: true, DisableReadDirPlus: true, ExplicitDataCacheControl: true, MaxWrite: 1 << 20,
+		DirectMountStrict: true, DisableXAttrs: true, DisableReadDirPlus: true, DisableSplice: true,
+		ExplicitDataCacheControl: true, MaxWrite: 1 << 20,
 	}
 	d.openFlags = fuse.FOPEN_DIRECT_IO
 	if !directIO {
