@@ -113,32 +113,34 @@ func (c *cluster) cut(s step, nth int) error {
 	return nil
 }
 
+// TestTables writes until an operation of a chosen kind occurs, so that every cut falls on one.
 func TestTables(t *testing.T) {
 	c := startCluster(t)
 	defer c.summarize()
-	var cutsBefore int
-	write := func(ctx context.Context) error {
-		if c.cuts > cutsBefore {
-			return c.awaitWrites(ctx, 1) // the next round writes more
-		}
-		return c.awaitWrites(ctx, 100)
-	}
 	isTable := func(o disk.Operation) bool { return strings.Contains(o.Name, tableSuffix) }
-	// A member deletes tables only after a merge or a cleaning has replaced them.
-	deletesTable := func(o disk.Operation) bool { return isTable(o) && o.Kind == "remove" }
-	changesName := func(o disk.Operation) bool { return o.Kind != "write" && o.Kind != "sync" }
-	steps := []step{
-		{"writing tables", write, isTable},
-		{"deleting merged tables", write, deletesTable},
-		{"changing directories", write, changesName},
-		{"writing anything", write, anyOperation},
+	kinds := []struct {
+		name       string
+		matches    func(disk.Operation) bool
+		operations int // about as many as the members perform from one spill to the next
+	}{
+		{"writing tables", isTable, 60},
+		// A member deletes tables only after a merge or a cleaning has replaced them.
+		{"deleting merged tables", func(o disk.Operation) bool { return isTable(o) && o.Kind == "remove" }, 10},
+		{"changing directories", func(o disk.Operation) bool { return o.Kind != "write" && o.Kind != "sync" }, 40},
+		{"writing anything", anyOperation, 300},
 	}
-	total := max(len(steps), *cuts-3*procedureCuts())
-	for i := range steps {
-		c.interrupt((total+i)/len(steps), func() []step {
-			cutsBefore = c.cuts
-			return steps[i : i+1]
-		})
+	for cut := range max(1, *cuts-3*procedureCuts()) {
+		kind := kinds[cut%len(kinds)]
+		write := func(ctx context.Context) error {
+			if c.cuts > cut {
+				return c.awaitWrites(ctx, 1)
+			}
+			return errors.Join(errors.New("too few such operations"), c.awaitWrites(ctx, 3000))
+		}
+		stop := c.load.start(t.Context(), c.clients())
+		err := c.cut(step{kind.name, write, kind.matches}, 1+rand.IntN(kind.operations))
+		must(t, errors.Join(stop(), err))
+		must(t, c.verify(t.Context()))
 	}
 }
 
