@@ -15,6 +15,8 @@ import dev.balsa.log.directory.FileFormats;
 import dev.balsa.log.directory.StagedDirectory;
 import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.files.FileList;
+import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.segments.SegmentHeader;
 import java.io.IOException;
@@ -179,8 +181,24 @@ public record LogBackup(
         directory, id, time, level, snapshotIndex, lastIndex, verdict.files().sizeBytes(), voters);
   }
 
-  /** Syncs the contents of files. */
-  static void sync(Path directory, List<String> names) throws IOException {
+  /**
+   * Gives state files to a new member. Must follow the opening of its log, which deletes unlisted
+   * files. A backup's files are copied, because a hard link would share the member's later damage
+   * with the backup.
+   */
+  static void transfer(Path from, Path to, FileList files, boolean keepsSource) throws IOException {
+    List<String> names = files.files().stream().map(ListedFile::fileName).toList();
+    for (String name : names) {
+      if (keepsSource) {
+        Files.copy(from.resolve(name), to.resolve(name));
+      } else {
+        Files.move(from.resolve(name), to.resolve(name));
+      }
+    }
+    sync(to, names);
+  }
+
+  private static void sync(Path directory, List<String> names) throws IOException {
     Disk disk = FileDisk.at(directory);
     for (String name : names) {
       try (Disk.File file = disk.open(name)) {

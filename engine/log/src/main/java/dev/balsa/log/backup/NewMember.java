@@ -15,7 +15,6 @@ import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.StagedDirectory;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.files.FileList;
-import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotHeader;
@@ -24,7 +23,6 @@ import dev.balsa.log.snapshots.SnapshotScan;
 import dev.balsa.log.snapshots.SnapshotWriter;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -106,7 +104,8 @@ public record NewMember(
             log.append(new HardState(term, HardState.NONE), List.of());
             if (snapshot != null) {
               data.raiseLevel(snapshot.configuration().level());
-              transfer(backup.directory(), staged.path(), found.files(), /* keepsSource= */ true);
+              LogBackup.transfer(
+                  backup.directory(), staged.path(), found.files(), /* keepsSource= */ true);
               String name = SnapshotHeader.fileName(snapshot);
               try (Disk.File file = FileDisk.at(backup.directory()).open(name)) {
                 SnapshotScan scan = SnapshotScan.of(name, file, null);
@@ -143,7 +142,8 @@ public record NewMember(
         (data, log) -> {
           log.append(new HardState(1, HardState.NONE), List.of());
           if (files != null) {
-            transfer(target.scratch(), target.staged().path(), files, /* keepsSource= */ false);
+            LogBackup.transfer(
+                target.scratch(), target.staged().path(), files, /* keepsSource= */ false);
           }
           begin(log, new LogId(1, 1), data.level(), snapshot, files);
           append(log, 1, commands);
@@ -186,23 +186,6 @@ public record NewMember(
       log.sync();
     }
     staged.publish();
-  }
-
-  /**
-   * Must follow the opening of the log, which deletes unlisted files. A backup's files are copied,
-   * because a hard link would share the member's later damage with the backup.
-   */
-  private static void transfer(Path from, Path to, FileList files, boolean keepsSource)
-      throws IOException {
-    List<String> names = files.files().stream().map(ListedFile::fileName).toList();
-    for (String name : names) {
-      if (keepsSource) {
-        Files.copy(from.resolve(name), to.resolve(name));
-      } else {
-        Files.move(from.resolve(name), to.resolve(name));
-      }
-    }
-    LogBackup.sync(to, names);
   }
 
   private Configuration configuration() {
