@@ -22,8 +22,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.util.function.Consumer;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -112,7 +112,7 @@ public final class Snapshot {
       @Nullable StateFiles files,
       TableSettings settings,
       Consumer<History> beforeKeys,
- boolean isDamaged)
+      boolean isDamaged)
       throws IOException {
     SnapshotInput in = new SnapshotInput(from);
     readFormat(in);
@@ -125,7 +125,15 @@ public final class Snapshot {
     } else if (files == null) {
       throw in.malformed("cannot be read without its tables");
     } else {
-      view = readTotals(in, appliedIndex, revision, control, open(in, files, settings), beforeKeys, isDamaged);
+      view =
+          readTotals(
+              in,
+              appliedIndex,
+              revision,
+              control,
+              open(in, files, settings),
+              beforeKeys,
+              isDamaged);
     }
     long written = in.varint();
     in.end();
@@ -152,7 +160,8 @@ public final class Snapshot {
       long revision,
       ControlState control,
       TableSet tables,
-      Consumer<History> beforeKeys, boolean isDamaged)
+      Consumer<History> beforeKeys,
+      boolean isDamaged)
       throws IOException {
     Leases leases = control.leases().readTotals(in);
     History history =

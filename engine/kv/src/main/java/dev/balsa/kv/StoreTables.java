@@ -91,7 +91,9 @@ final class StoreTables implements FileState {
   }
 
   void restore(InputStream snapshot) throws IOException {
-    StoreView view = Snapshot.read(snapshot, opened, settings, history -> unrestored = history, /* isDamaged= */ false);
+    StoreView view =
+        Snapshot.read(
+            snapshot, opened, settings, history -> unrestored = history, /* isDamaged= */ false);
     unrestored = null;
     opened = null;
     cleaner = new Cleaner(settings);

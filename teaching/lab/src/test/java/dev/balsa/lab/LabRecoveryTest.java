@@ -1,7 +1,6 @@
 package dev.balsa.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.faults.ChildProcess;
 import dev.balsa.faults.Signals;
@@ -9,11 +8,11 @@ import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.ProcessRecord;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.script.LabCluster;
-import dev.balsa.lab.script.MachineFacts;
 import dev.balsa.lab.script.Report;
 import dev.balsa.lab.script.RunPlan;
 import dev.balsa.lab.script.ThreeNodes;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.Prerequisites;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -76,7 +75,7 @@ class LabRecoveryTest {
 
   @Test
   void tmuxResumesOrReplacesTheSessionOfAClosedTerminal() throws Exception {
-    assumeTrue(MachineFacts.onPath("tmux"));
+    Prerequisites.program("tmux");
     String dir = directory.resolve("lab").toString();
     String port = Integer.toString(LabNodeTest.freeLayout(directory, 1).basePort());
     String[] tmux = {"lab", "tmux", "--detached", "--size=1", "--dir", dir, "--base-port", port};
