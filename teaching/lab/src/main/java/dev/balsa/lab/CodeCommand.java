@@ -26,7 +26,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Lets you write Raft yourself, and shows each bug as a short replay.",
-      "The first run creates MyRaft.java and a handout. Each later run compiles that file, checks its four stages in order, and writes replay.html.",
+      "The first run creates MyRaft.java and a handout. Each later run compiles that file,"
+          + " checks its four stages in order, and writes replay.html.",
       "Exit codes: 0 the files were created or the stages passed, 1 a stage failed, 2 invalid usage or no JDK."
     })
 final class CodeCommand extends SubmissionCommands.SubmissionCommand {
@@ -38,7 +39,8 @@ final class CodeCommand extends SubmissionCommands.SubmissionCommand {
       names = "--dir",
       paramLabel = "DIR",
       description =
-          "The directory of the exercise (default: the current directory if it is empty or has MyRaft.java, otherwise the same as for 'lab submit').")
+          "The directory of the exercise (default: the current directory if it is empty or"
+              + " has MyRaft.java, otherwise the same as for 'lab submit').")
   private @Nullable Path named;
 
   @Option(

@@ -184,7 +184,8 @@ final class SubmissionCommands {
       mixinStandardHelpOptions = true,
       description = {
         "Checks the working directory and creates the archive to submit.",
-        "The archive contains the nodes' files, a report, and quiz.json, challenges.txt and MyRaft.java if they are in the directory.",
+        "The archive contains the nodes' files, a report, and quiz.json, challenges.txt and"
+            + " MyRaft.java if they are in the directory.",
         "Exit codes: 1 a check failed, 2 invalid usage, 3 a node is still running."
       })
   static final class Submit extends SubmissionCommand {
@@ -324,7 +325,8 @@ final class SubmissionCommands {
       description = {
         "Grades a class and prints one row per student.",
         "Searches a directory or ZIP file, such as a bulk download from Moodle, Canvas or "
-            + "Blackboard, and grades each student's newest upload. Nothing in an upload is executed without --run-code.",
+            + "Blackboard, and grades each student's newest upload. Nothing in an upload is"
+            + " executed without --run-code.",
         "Exit codes: 0 the class was graded, even if students failed; 1 no submission was found, or "
             + "the challenges cannot be replayed; 2 invalid usage."
       },
@@ -366,7 +368,8 @@ final class SubmissionCommands {
     @Option(
         names = "--run-code",
         description =
-            "Run each student's MyRaft.java in a separate JVM, and count the stages that it passes. Use a container or a virtual machine: the code is untrusted.")
+            "Run each student's MyRaft.java in a separate JVM, and count the stages that it"
+                + " passes. Use a container or a virtual machine: the code is untrusted.")
     private boolean runsCode;
 
     @Override

@@ -27,7 +27,8 @@ final class ReplayTest {
   private static final String EXPECTATIONS =
       """
       (() => {
-        globalThis.lines = document.getElementById('replay').textContent.trim().split('\\n').map(line => JSON.parse(line));
+        globalThis.lines = document.getElementById('replay').textContent.trim()
+          .split('\\n').map(line => JSON.parse(line));
         globalThis.moves = lines.filter(line => line.kind === 'move');
         const upTo = move => lines.slice(0, moves[move] ? lines.indexOf(moves[move]) : undefined);
         globalThis.stateAfter = move => {

@@ -47,7 +47,7 @@ final class PartFetch {
   }
 
   void answered(long from, PeerMessage.RepairResponse response, long nowNanos) {
-    if (!isWaiting() || !response.query().equals(query)) {
+    if (query == null || hasFailed() || !response.query().equals(query)) {
       return;
     }
     if (response.part().length() > 0 && job.accept(response.part())) {

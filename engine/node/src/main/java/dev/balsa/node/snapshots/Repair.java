@@ -256,7 +256,9 @@ public final class Repair {
   private static UncheckedIOException stop(CorruptFileException error, long appliedIndex) {
     String file = ListedFile.fileName(error.name());
     return new UncheckedIOException(
-        "cannot continue after entry %d, because %s. Its name in the data directory is %s, and no other member has a copy. Restore a backup or salvage the data; see docs/server/backup.md."
+        ("cannot continue after entry %d, because %s. Its name in the data directory is %s,"
+                + " and no other member has a copy. Restore a backup or salvage the data; see"
+                + " docs/server/backup.md.")
             .formatted(appliedIndex, error.getMessage(), file),
         new CorruptLogException(file, 0, 1, String.valueOf(error.getMessage())));
   }

@@ -63,7 +63,9 @@ public record Checker(Path jdk) {
     throw new IOException(
         "Compiling "
             + SOURCE
-            + " needs a JDK 25 or later, and none was found. Install one, such as Eclipse Temurin 25 or the package openjdk-25-jdk, and set BALSA_JAVA_HOME to its directory.");
+            + " needs a JDK 25 or later, and none was found. Install one, such as Eclipse"
+            + " Temurin 25 or the package openjdk-25-jdk, and set BALSA_JAVA_HOME to its"
+            + " directory.");
   }
 
   /**

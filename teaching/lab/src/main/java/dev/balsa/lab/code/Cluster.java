@@ -213,7 +213,9 @@ final class Cluster {
         throw new Finding.Failure(
             Finding.of(
                 FLOOD,
-                "the nodes were still sending after %d deliveries, although no timer expired. Watch which request is repeated, and why its response does not end the exchange",
+                "the nodes were still sending after %d deliveries, although no timer"
+                    + " expired. Watch which request is repeated, and why its response does not"
+                    + " end the exchange",
                 STEPS_MAX));
       }
       deliver();
@@ -243,7 +245,8 @@ final class Cluster {
       throw new Finding.Failure(
           Finding.of(
               FLOOD,
-              "more than %,d messages are in flight. Does each message cause several new ones? The last one came from node %d",
+              "more than %,d messages are in flight. Does each message cause several new"
+                  + " ones? The last one came from node %d",
               IN_FLIGHT_MAX,
               envelope.from()));
     }

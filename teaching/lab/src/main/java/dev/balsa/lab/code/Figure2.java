@@ -87,7 +87,8 @@ final class Figure2 {
       report(
           CANDIDATES,
           turn,
-          "became leader with %d of %d votes for term %d, including its own. Count each voter once, and only in the term of its vote",
+          "became leader with %d of %d votes for term %d, including its own. Count each"
+              + " voter once, and only in the term of its vote",
           1 + history.votes.size(),
           size,
           after.term());
@@ -197,7 +198,8 @@ final class Figure2 {
         report(
             REQUEST_VOTE,
             turn,
-            "refused its vote to node %d, although it had not voted in term %d and the candidate's log is at least as up-to-date (§5.4.1)",
+            "refused its vote to node %d, although it had not voted in term %d and the"
+                + " candidate's log is at least as up-to-date (§5.4.1)",
             candidate,
             request.term());
       } else if (turn.hasResetTimer() && request.term() <= before.term()) {
@@ -218,7 +220,8 @@ final class Figure2 {
       report(
           REQUEST_VOTE,
           turn,
-          "voted for node %d, whose log is less up-to-date (§5.4.1): it ends at index %d with term %d, and the voter's at index %d with term %d",
+          "voted for node %d, whose log is less up-to-date (§5.4.1): it ends at index %d"
+              + " with term %d, and the voter's at index %d with term %d",
           candidate,
           request.lastLogIndex(),
           request.lastLogTerm(),
@@ -242,7 +245,8 @@ final class Figure2 {
         report(
             APPEND_ENTRIES,
             turn,
-            "is in term %d and received AppendEntries of term %d. It must reply false, and keep its role, its log and its timer",
+            "is in term %d and received AppendEntries of term %d. It must reply false, and"
+                + " keep its role, its log and its timer",
             before.term(),
             request.term());
       }
@@ -350,7 +354,8 @@ final class Figure2 {
         report(
             STATE,
             turn,
-            "was elected with a log that ends at index %d, but did not reinitialize nextIndex[%d] to the index after that; it is %d",
+            "was elected with a log that ends at index %d, but did not reinitialize"
+                + " nextIndex[%d] to the index after that; it is %d",
             turn.before().lastIndex(),
             peer,
             next);
@@ -373,7 +378,8 @@ final class Figure2 {
       report(
           FIGURE_8,
           turn,
-          "leads term %d and committed entry %d of term %d by counting replicas, which is safe only for an entry of its own term",
+          "leads term %d and committed entry %d of term %d by counting replicas, which is"
+              + " safe only for an entry of its own term",
           after.term(),
           index,
           after.termAt(index));

@@ -56,7 +56,8 @@ final class Progress {
         throw new Finding.Failure(
             Finding.of(
                 ELECTS,
-                "a leader was expected, because nodes %s can reach each other. The timer of each expired %d times, but there is no leader in their latest term, %d",
+                "a leader was expected, because nodes %s can reach each other. The timer of"
+                    + " each expired %d times, but there is no leader in their latest term, %d",
                 majority.stream().map(node -> "" + node.id()).collect(Collectors.joining(", ")),
                 TIMEOUTS_PER_NODE,
                 term));
@@ -78,7 +79,8 @@ final class Progress {
         throw new Finding.Failure(
             Finding.of(
                 KEEPS,
-                "node %d was expected to hear from leader %d and reset its election timer, but did not in %d heartbeat intervals. It would start a needless election",
+                "node %d was expected to hear from leader %d and reset its election timer,"
+                    + " but did not in %d heartbeat intervals. It would start a needless election",
                 node.id(),
                 leader.id(),
                 HEARTBEATS_PER_TIMEOUT));
@@ -93,7 +95,8 @@ final class Progress {
       throw new Finding.Failure(
           Finding.of(
               KEEPS,
-              "node %d was expected to remain the leader of term %d, because no election timer expired, but it stepped down",
+              "node %d was expected to remain the leader of term %d, because no election"
+                  + " timer expired, but it stepped down",
               leader.id(),
               term));
     }
@@ -112,7 +115,8 @@ final class Progress {
           throw new Finding.Failure(
               Finding.of(
                   APPLIES,
-                  "a client sent \"%s\" to leader %d, and every node that it can reach was expected to apply it. After %d heartbeats, node %d %s",
+                  "a client sent \"%s\" to leader %d, and every node that it can reach was"
+                      + " expected to apply it. After %d heartbeats, node %d %s",
                   command,
                   leader.id(),
                   heartbeats,

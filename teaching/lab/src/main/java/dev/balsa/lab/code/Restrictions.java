@@ -84,7 +84,8 @@ final class Restrictions {
         throw new Finding.Failure(
             Finding.of(
                 "A field hides an inherited one",
-                "your class declares %s, which it already inherits from RaftServer. The checker sees only the inherited field, so delete the declaration",
+                "your class declares %s, which it already inherits from RaftServer. The"
+                    + " checker sees only the inherited field, so delete the declaration",
                 field.fieldName()));
       }
     }
@@ -102,7 +103,8 @@ final class Restrictions {
               "The nodes share a static field",
               line,
               "keeps state in the static field " + field.name(),
-              "All nodes run in one process, so they would share it, and it would survive a crash. Remove the word static.");
+              "All nodes run in one process, so they would share it, and it would survive a"
+                  + " crash. Remove the word static.");
         }
         for (String member : members(element)) {
           if (!ownClasses.contains(member.substring(0, member.indexOf('.')))) {

@@ -65,7 +65,9 @@ record Search(Solution solution, Stage stage) {
           stage,
           new Finding(
               "The code is not deterministic",
-              "The same moves gave two different results. Does the code depend on the hash code of an array, an enum or another object, or keep state outside the server?"));
+              "The same moves gave two different results. Does the code depend on the hash"
+                  + " code of an array, an enum or another object, or keep state outside the"
+                  + " server?"));
     }
     return replay.finish(stage, again);
   }

@@ -89,7 +89,8 @@ final class Solution {
       throw new Finding.Failure(
           new Finding(
               NOT_COMPILED,
-              "The file must have no package, and must declare the class MyRaft, which extends RaftServer and has the constructor MyRaft(Environment)."));
+              "The file must have no package, and must declare the class MyRaft, which"
+                  + " extends RaftServer and has the constructor MyRaft(Environment)."));
     }
   }
 
