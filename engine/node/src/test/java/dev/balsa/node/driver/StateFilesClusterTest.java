@@ -285,8 +285,10 @@ class StateFilesClusterTest {
     corrupt(firstFile(follower));
     cluster.until(
         "the member stalls",
-        () ->
-            follower.node().status().repair() instanceof RepairStatus repair && repair.isStalled());
+        () -> {
+          RepairStatus repair = follower.node().status().repair();
+          return repair != null && repair.isStalled();
+        });
     long appliedIndex = follower.node().status().appliedIndex();
     write(1);
     CompletableFuture<String> read = follower.node().read(() -> "ready");
