@@ -88,7 +88,6 @@ public record Checker(Path jdk) {
                   jdk.resolve("bin/java").toString(),
                   HEAP_MAX,
                   "-XX:+UseSerialGC",
-                  "-XX:TieredStopAtLevel=1",
                   "-XX:+DisplayVMOutputToStderr",
                   "-Xlog:disable",
                   "-XX:-OmitStackTraceInFastThrow",

@@ -45,6 +45,9 @@ record NodeState(
 
   /** Returns the number of entries at the start of this log that are also in the other one. */
   int commonPrefix(List<LogEntry> other) {
+    if (log.equals(other)) { // Usually the same list, which takes no time to compare
+      return log.size();
+    }
     int count = 0;
     while (count < log.size() && count < other.size() && log.get(count).equals(other.get(count))) {
       count++;

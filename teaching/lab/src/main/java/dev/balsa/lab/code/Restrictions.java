@@ -45,7 +45,8 @@ final class Restrictions {
               "The code depends on randomness",
               "A run could not be replayed. The checker chooses the random election timeouts for you."),
           new Rule(
-              "java/lang/Thread\\w*\\..*|.*\\.(wait|parallel|parallelStream)|java/util/concurrent/(?!atomic/|Concurrent|CopyOnWrite).*",
+              "java/lang/Thread\\w*\\..*|.*\\.(wait|parallel|parallelStream)"
+                  + "|java/util/concurrent/(?!atomic/|Concurrent|CopyOnWrite).*",
               "The code uses threads or waits",
               "Handlers run one at a time, and must return without waiting."));
 
@@ -55,11 +56,13 @@ final class Restrictions {
               + "|java/lang/(System\\.(out|err|arraycopy|lineSeparator)|IO\\.print.*)"
               + "|java/lang/Class\\.(getName|getSimpleName|desiredAssertionStatus|isInstance|cast)"
               + "|java/lang/(?!System|Class|Process|Module|StackWalker|IO\\.)[\\w$]+\\..*"
-              + "|java/util/(?!ServiceLoader|Formatter|\\w*ResourceBundle)((function|stream|regex|concurrent(/atomic)?)/)?[\\w$]+\\..*");
+              + "|java/util/(?!ServiceLoader|Formatter|\\w*ResourceBundle)"
+              + "((function|stream|regex|concurrent(/atomic)?)/)?[\\w$]+\\..*");
 
   private static final Pattern IMMUTABLE_TYPE =
       Pattern.compile(
-          "[A-Z]|Ljava/(lang/(String|Integer|Long|Boolean)|util/(Comparator|regex/Pattern|function/\\w+));|Ldev/balsa/lab/raft/(LogEntry|Role);");
+          "[A-Z]|Ljava/(lang/(String|Integer|Long|Boolean)|util/(Comparator|regex/Pattern|function/\\w+));"
+              + "|Ldev/balsa/lab/raft/(LogEntry|Role);");
   private static final Pattern IMMUTABLE_FACTORY =
       Pattern.compile("java/util/(List|Set|Map)\\.(of|copyOf)");
 

@@ -11,10 +11,11 @@ import java.util.Objects;
 public final class Log {
   private static final int ENTRIES_MAX = 200;
 
-  private final List<LogEntry> entries;
+  /** Immutable, because the checker reads the whole log far more often than it changes. */
+  private List<LogEntry> entries;
 
   Log(List<LogEntry> entries) {
-    this.entries = new ArrayList<>(entries);
+    this.entries = List.copyOf(entries);
   }
 
   /** Returns the index of the last entry, or 0 if the log is empty. */
@@ -52,7 +53,8 @@ public final class Log {
    * @throws IndexOutOfBoundsException unless the index is from 1 to {@code lastIndex() + 1}
    */
   public List<LogEntry> entriesFrom(int index) {
-    return List.copyOf(entries.subList(position(index, lastIndex() + 1), entries.size()));
+    int from = position(index, lastIndex() + 1);
+    return from == 0 ? entries : List.copyOf(entries.subList(from, entries.size()));
   }
 
   /**
@@ -65,7 +67,9 @@ public final class Log {
       throw new IllegalStateException(
           "the log has " + ENTRIES_MAX + " entries, far more than the clients have sent");
     }
-    entries.add(Objects.requireNonNull(entry, "the entry is null"));
+    List<LogEntry> longer = new ArrayList<>(entries);
+    longer.add(Objects.requireNonNull(entry, "the entry is null"));
+    entries = List.copyOf(longer);
   }
 
   /**
@@ -74,7 +78,7 @@ public final class Log {
    * @throws IndexOutOfBoundsException unless the index is from 1 to {@code lastIndex() + 1}
    */
   public void deleteFrom(int index) {
-    entries.subList(position(index, lastIndex() + 1), entries.size()).clear();
+    entries = List.copyOf(entries.subList(0, position(index, lastIndex() + 1)));
   }
 
   private int position(int index, int max) {
