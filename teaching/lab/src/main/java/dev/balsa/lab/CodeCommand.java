@@ -94,7 +94,7 @@ final class CodeCommand extends SubmissionCommands.SubmissionCommand {
     List<StageResult> results =
         checker.check(
             new String(Files.readAllBytes(source), StandardCharsets.UTF_8),
-            Stage.values()[lastStage - 1],
+            Stage.of(lastStage),
             this::print);
     StageResult last = results.getLast();
     String replay =

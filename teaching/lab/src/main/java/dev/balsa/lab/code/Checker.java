@@ -140,7 +140,7 @@ public record Checker(Path jdk) {
                   "It was stopped after "
                       + CPU_TIME_MAX.toMinutes()
                       + " minutes of CPU time. Look for an expensive call or loop in a handler.");
-      results.add(StageResult.rejected(Stage.values()[results.size()], finding));
+      results.add(StageResult.rejected(Stage.of(results.size() + 1), finding));
       listener.accept(results.getLast());
     }
     return results;
@@ -168,7 +168,9 @@ public record Checker(Path jdk) {
   public static void main(String[] arguments) throws IOException {
     ProcessHandle.current()
         .parent()
-        .ifPresent(parent -> parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1)));
+        .ifPresent(parent -> {
+          var unused = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
+        });
     String source = new String(System.in.readAllBytes(), StandardCharsets.UTF_8);
     PrintStream out =
         new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
@@ -185,7 +187,7 @@ public record Checker(Path jdk) {
           try {
             Finding stuck = LoopLimit.awaitStuck(checking);
             out.println(
-                JSON.writeValueAsString(StageResult.rejected(Stage.values()[passed.get()], stuck)));
+                JSON.writeValueAsString(StageResult.rejected(Stage.of(passed.get() + 1), stuck)));
           } catch (InterruptedException e) {
             err.println(e);
           }

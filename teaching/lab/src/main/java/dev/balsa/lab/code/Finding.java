@@ -10,6 +10,7 @@ import java.util.Locale;
  */
 record Finding(String title, String detail) {
   /** Creates a finding from a format string whose result is a clause without a period. */
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation is not a dependency.
   static Finding of(String title, String format, Object... arguments) {
     String clause = String.format(Locale.ROOT, format, arguments);
     return new Finding(title, Character.toUpperCase(clause.charAt(0)) + clause.substring(1) + ".");

@@ -21,6 +21,15 @@ public enum Stage {
     this.runs = runs;
   }
 
+  /**
+   * Returns the stage with the given {@link #number}.
+   *
+   * @throws IndexOutOfBoundsException if there is none
+   */
+  public static Stage of(int number) {
+    return List.of(values()).get(number - 1);
+  }
+
   /** Returns the stage's number, from 1. */
   public int number() {
     return List.of(values()).indexOf(this) + 1;

@@ -49,6 +49,7 @@ final class StudentConsole extends PrintStream {
   }
 
   @Override
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation is not a dependency.
   public PrintStream format(String format, Object... arguments) {
     return isRecording ? super.format(format, arguments) : this;
   }
