@@ -169,7 +169,7 @@ public record Checker(Path jdk) {
     ProcessHandle.current()
         .parent()
         .ifPresent(parent -> {
-          var unused = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
+          var _ = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
         });
     String source = new String(System.in.readAllBytes(), StandardCharsets.UTF_8);
     PrintStream out =
