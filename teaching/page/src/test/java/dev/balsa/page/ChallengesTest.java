@@ -118,7 +118,7 @@ final class ChallengesTest {
     assertThat(violations).isEmpty();
   }
 
-  /** An attempt hears only of its own goal, so this listens to every property. */
+  /** An attempt reports only violations of its goal, so this test checks every property. */
   @Test
   void randomRunsWithLongDelaysViolateNoProperty() {
     Seeds.take(Effort.choose(150, 150, 20_000))
