@@ -16,9 +16,10 @@ public record RepairStatus(Phase phase, String problem, boolean isStalled) {
     REBUILDING("is fetching the damaged parts from the other members"),
     /** The member needs a snapshot, and another member can send one. */
     FETCHING_SNAPSHOT("is fetching a snapshot from another member"),
-    /** No reachable member can provide the data. */
+    /** No reachable member can provide the data, or it does not fit. */
     WAITING_FOR_COPY(
-        "is waiting for a member that has an intact copy. If there is none, see docs/server/repair.md"),
+        "is waiting for a member that has an intact copy, or for disk space to transfer it. If there is"
+            + " no copy, see docs/server/repair.md"),
     /** The cluster has no other member. */
     NO_OTHER_MEMBER(
         "has no other member with a copy. Restore a backup or salvage the data; see docs/server/backup.md");

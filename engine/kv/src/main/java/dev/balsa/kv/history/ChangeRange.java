@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * on all members, so any of them can answer, whatever its tables are.
  *
  * <p>An answer covers a prefix of the range, and has every version there that the asking member
- * needs. A member that has discarded versions in a later compaction therefore does not answer.
+ * needs. A member that has discarded versions in a later compaction therefore answers only a query
+ * for a single version that it has kept.
  *
  * @param from the inclusive start; an address, or a key that lies between two addresses
  * @param to the exclusive end
@@ -73,18 +74,19 @@ public record ChangeRange(Bytes from, Bytes to, long compactRevision) {
     return ChangeCodec.revision(Bytes.wrap(Arrays.copyOf(from.toArray(), Long.BYTES)));
   }
 
-  /**
-   * Returns whether data that was compacted at a revision still has what the asking member needs.
-   */
-  private boolean survives(long compactedAt) {
-    return compactedAt <= compactRevision || compactedAt < firstRevision();
+  /** Returns a part from data that was compacted at a revision, or null if it may lack versions. */
+  private @Nullable Part ifComplete(Part part, long compactedAt) {
+    boolean isSingle = to.equals(Bytes.wrap(Arrays.copyOf(from.toArray(), from.length() + 1)));
+    return compactedAt <= compactRevision
+            || compactedAt < firstRevision()
+            || (isSingle && !part.rows.isEmpty())
+        ? part
+        : null;
   }
 
   private @Nullable Part fromMemory(
       History history, long revision, Iterable<KeyValue> pairsInMemory, int bytesMax) {
-    if (!survives(history.compactRevision())) {
-      return null;
-    }
+
     Stream<Change> versions =
         firstRevision() >= history.compactRevision()
             ? history.stream(firstRevision())
@@ -95,7 +97,8 @@ public record ChangeRange(Bytes from, Bytes to, long compactRevision) {
                 change -> ChangeCodec.address(change.revision(), change.sub()).compareTo(from) < 0)
             .map(ChangeCodec::row)
             .iterator();
-    return collect(() -> rows.hasNext() ? rows.next() : null, revision, bytesMax);
+    Part part = collect(() -> rows.hasNext() ? rows.next() : null, revision, bytesMax);
+    return ifComplete(part, history.compactRevision());
   }
 
   private @Nullable Part fromTables(History history, int bytesMax) {
@@ -103,12 +106,11 @@ public record ChangeRange(Bytes from, Bytes to, long compactRevision) {
     if (spans.isEmpty() || spans.getFirst().first() > firstRevision()) {
       // No version is needed between two tables.
       long last = spans.isEmpty() ? history.tablesRevision() : spans.getFirst().first() - 1;
-      return survives(history.compactRevision()) ? collect(() -> null, last, bytesMax) : null;
+      return ifComplete(collect(() -> null, last, bytesMax), history.compactRevision());
     }
     Table table = spans.getFirst().table();
-    return survives(table.compactRevision())
-        ? collect(new TolerantScan(table, from)::next, table.name().last(), bytesMax)
-        : null;
+    Part part = collect(new TolerantScan(table, from)::next, table.name().last(), bytesMax);
+    return ifComplete(part, table.compactRevision());
   }
 
   private Part collect(

@@ -40,7 +40,8 @@ public final class KeyMerge implements FileJob {
   }
 
   /**
-   * Returns a merge that is due and shares no table with a running job, or null.
+   * Returns a merge that is due, or null. It avoids the tables of running jobs, and damaged tables,
+   * which would make it fail until the newer tables reach {@link #TABLES_MAX}.
    *
    * @param oldestFirst all tables of one kind
    * @param revisionMin the oldest revision whose versions are needed, or 0 for tables of current
@@ -60,6 +61,7 @@ public final class KeyMerge implements FileJob {
       long bytes = 0;
       while (end < tables.size()
           && !busy.contains(tables.get(end).fileName())
+          && !tables.get(end).isReported()
           && (end == first || tables.get(end).sizeBytes() < SIZE_RATIO * bytes)) {
         bytes += tables.get(end++).sizeBytes();
       }
@@ -68,8 +70,14 @@ public final class KeyMerge implements FileJob {
         return new KeyMerge(tables.subList(first, end), revisionMin, settings);
       }
     }
-    boolean stuck = tables.size() >= TABLES_MAX && busy.isEmpty();
-    return stuck ? new KeyMerge(tables.subList(0, 2), revisionMin, settings) : null;
+    boolean isStuck = tables.size() >= TABLES_MAX && busy.isEmpty();
+    for (int first = 0; isStuck && first + 2 <= tables.size(); first++) {
+      List<Table> pair = tables.subList(first, first + 2);
+      if (pair.stream().noneMatch(Table::isReported)) {
+        return new KeyMerge(pair, revisionMin, settings);
+      }
+    }
+    return null;
   }
 
   private static boolean isMostlyBefore(TableName name, long revision) {

@@ -53,6 +53,11 @@ public final class Table {
     return files.sizeBytes(fileName);
   }
 
+  /** See {@link StateFiles#isReported}. */
+  public boolean isReported() {
+    return files.isReported(fileName);
+  }
+
   /** Returns the number of entries. */
   public long count() {
     return footer().count();

@@ -157,4 +157,17 @@ final class TableRebuildTest {
     damageValue(asking, 17);
     assertThat(rebuild(part -> part)).isFalse();
   }
+
+  @Test
+  void aMemberThatHasCleanedTheTableStillProvidesAValueThatItKept() {
+    fill();
+    other.put("k17", "newer");
+    other.history = other.history.compacted(other.revision);
+    other.spill(other.freeze());
+    other.cleaner.requestRound(other.revision);
+    other.clean();
+    damageValue(asking, 18);
+    assertThat(rebuild(part -> part)).isTrue();
+    assertAllValues();
+  }
 }

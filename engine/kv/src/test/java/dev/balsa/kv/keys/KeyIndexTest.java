@@ -154,4 +154,19 @@ class KeyIndexTest {
 
     assertThat(files.reads() - reads).as("of about 1,000 blocks").isLessThan(150);
   }
+
+  @Test
+  void mergesAvoidADamagedTable() {
+    put(0);
+    spill(index);
+    String damaged = files.list().names().getFirst();
+    var unused = files.list().corrupt(damaged, "a block has the wrong checksum");
+    for (int i = 1; i <= 2 * KeyMerge.TABLES_MAX; i++) {
+      put(i);
+      spill(index);
+      merge();
+    }
+
+    assertThat(files.list().names()).contains(damaged).hasSizeLessThan(6);
+  }
 }

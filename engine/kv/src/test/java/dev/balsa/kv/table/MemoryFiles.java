@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class MemoryFiles implements NewFiles {
   private final Map<String, byte[]> contents = new ConcurrentHashMap<>();
   private final Set<String> listed = new TreeSet<>();
+  private final Set<String> reported = ConcurrentHashMap.newKeySet();
   private long reads;
 
   /** Returns settings with which a few pairs make many blocks, tables and steps. */
@@ -118,7 +119,13 @@ public final class MemoryFiles implements NewFiles {
 
       @Override
       public CorruptFileException corrupt(String name, String problem) {
+        reported.add(name);
         return new CorruptFileException(name, problem);
+      }
+
+      @Override
+      public boolean isReported(String name) {
+        return reported.contains(name);
       }
 
       @Override

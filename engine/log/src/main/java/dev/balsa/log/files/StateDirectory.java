@@ -400,6 +400,13 @@ public final class StateDirectory implements AutoCloseable {
     }
 
     @Override
+    public boolean isReported(String name) {
+      synchronized (lock) {
+        return corrupt.containsKey(name);
+      }
+    }
+
+    @Override
     public Pin pin() {
       synchronized (lock) {
         if (pins == 0) {

@@ -34,6 +34,12 @@ public interface StateFiles {
   CorruptFileException corrupt(String name, String problem);
 
   /**
+   * Returns whether a file has been reported as corrupt or has failed a read, and has not passed a
+   * verification since. A job that reads all of such a file is likely to fail.
+   */
+  boolean isReported(String name);
+
+  /**
    * Prevents the deletion of the listed files until the pin is closed.
    *
    * @throws DeletedFileException if one of them has been deleted

@@ -106,7 +106,11 @@ public final class SegmentedLog implements AutoCloseable {
     if (!recovered.start().equals(foundStart)) {
       HardState raised = recovered.hardState().equals(found) ? null : recovered.hardState();
       append(raised, recovered.start(), List.of());
-      sync();
+      try {
+        sync();
+      } catch (DiskFullException full) {
+        // The next sync writes the record. Until then, each recovery derives it from the snapshot.
+      }
     }
   }
 

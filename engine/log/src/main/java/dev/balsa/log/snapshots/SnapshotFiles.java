@@ -78,6 +78,12 @@ public final class SnapshotFiles {
     return directory;
   }
 
+  /** Returns the index of the latest snapshot, or 0 if it has no files. */
+  public long index() {
+    Listed now = listed;
+    return now == null ? 0 : now.meta().index();
+  }
+
   /** Returns the list of the latest snapshot, which is empty if it has none. */
   public FileList list() {
     Listed now = listed;

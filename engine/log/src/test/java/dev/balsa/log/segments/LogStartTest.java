@@ -414,4 +414,31 @@ class LogStartTest {
     assertThat(verdict.isIntact()).isFalse();
     assertThat(verdict.findings()).extracting(LogItem::file).contains(file);
   }
+
+  @Test
+  void opensIfNeitherTheSegmentNorTheDiskHasRoomForTheStartOfANewerSnapshot() throws IOException {
+    try (SegmentedLog log = log(disk, SETTINGS, 1)) {
+      while (log.remainingBytes() > 0 && log.openSegmentId() == 1) {
+        log.append(null, List.of(command(log.lastIndex() + 1, 1, "x")));
+        log.sync();
+      }
+      assertThat(log.openSegmentId()).isOne();
+      take(log, meta(900, 1), content(900, LENGTH));
+    }
+    disk.listen(operation -> {
+      if (operation instanceof Operation.Create) {
+        throw new DiskFullException("no space left on device");
+      }
+    });
+    try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS)) {
+      assertThat(log.isFull()).isTrue();
+      assertThat(log.recovered().start()).isEqualTo(new LogId(900, 1));
+      disk.listen(operation -> {});
+      log.append(null, List.of(command(901, 1, "y")));
+      log.sync();
+    }
+    try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS)) {
+      assertThat(State.of(log).entries()).containsExactly(command(901, 1, "y"));
+    }
+  }
 }

@@ -11,6 +11,7 @@ import dev.balsa.node.FileState;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.StateMachine;
+import dev.balsa.node.turns.ApplierMessage;
 import dev.balsa.node.turns.FileTask;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.NodeContext;
@@ -77,6 +78,10 @@ public final class AppliedFiles {
   private volatile PinnedFiles inUse;
   private FileTask.Scope scope = new FileTask.Scope(FileList.EMPTY);
   private @Nullable FileTask spill;
+
+  /** The error of the last job, if the jobs that could end a pause are likely to have it too. */
+  private @Nullable CorruptFileException readError;
+
   private long frozenIndex;
   private long durableIndex;
   private long closeIndex;
@@ -133,6 +138,7 @@ public final class AppliedFiles {
       unused.remove().files().close();
     }
     spill = null;
+    readError = null;
     frozenIndex = 0;
     maintenanceNanos = NEVER;
     snapshotNanos = NEVER;
@@ -143,13 +149,18 @@ public final class AppliedFiles {
 
   /** Records the end of a job. A result takes effect in {@link #useResults}. */
   @SuppressWarnings("ReferenceEquality") // Jobs are identified by reference.
-  public void ended(FileTask task, @Nullable PinnedFiles result) {
+  public void ended(ApplierMessage.JobEnded ended) {
+    FileTask task = ended.task();
+    PinnedFiles result = ended.result();
     if (task.scope().isAbandoned()) {
       if (result != null) {
         result.close();
       }
       return;
     }
+    CorruptFileException error = ended.readError();
+    // Later merges avoid a damaged input, so it does not prolong a pause.
+    readError = error != null && (task == spill || !uses(error.name())) ? error : null;
     if (result != null) {
       unused.add(new Result(task.job(), result));
     } else if (task == spill) {
@@ -284,7 +295,10 @@ public final class AppliedFiles {
       return nowNanos >= retryNanos;
     }
     FileState.Need need = state.need();
-    if (need == FileState.Need.EVENTUAL_SNAPSHOT) {
+    // The files of a snapshot that was received but not restored take space until the next one.
+    long listedIndex = snapshotFiles.index();
+    if (need == FileState.Need.EVENTUAL_SNAPSHOT
+        || (exist() && durableIndex < listedIndex && listedIndex < appliedIndex)) {
       snapshotNanos = Math.min(snapshotNanos, nowNanos + snapshotDelayNanos);
     }
     return need == FileState.Need.SNAPSHOT
@@ -348,6 +362,17 @@ public final class AppliedFiles {
       pauses.addAndGet(must ? 1 : 0);
     }
     return must;
+  }
+
+  /**
+   * Checks that a pause can end.
+   *
+   * @throws CorruptFileException if the applier waits for jobs that cannot read their files
+   */
+  public void checkPause() {
+    if (readError != null && isPaused() && mustPause()) {
+      throw readError;
+    }
   }
 
   /** Returns the last result of {@link #mustPause}. Thread-safe. */

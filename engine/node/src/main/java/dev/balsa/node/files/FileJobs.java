@@ -47,6 +47,7 @@ public final class FileJobs {
     private final FileDrafts drafts;
     private final PartFetch parts;
     private @Nullable List<ListedFile> output;
+    private @Nullable CorruptFileException readError;
 
     private Running(FileTask task, FileDrafts drafts, List<Long> others) {
       this.task = task;
@@ -194,6 +195,7 @@ public final class FileJobs {
       diskFull();
     } catch (CorruptFileException corrupt) {
       directory.report(corrupt);
+      job.readError = corrupt;
     }
     if (job != spill) {
       maintenance.remove(job);
@@ -230,7 +232,7 @@ public final class FileJobs {
       job.task.scope().setList(result.list());
       wasFull &= Objects.requireNonNull(job.output).isEmpty();
     }
-    applier.add(new ApplierMessage.JobEnded(job.task, result));
+    applier.add(new ApplierMessage.JobEnded(job.task, result, job.readError));
   }
 
   private void diskFull() {

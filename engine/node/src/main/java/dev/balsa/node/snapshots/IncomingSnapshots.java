@@ -102,8 +102,13 @@ final class IncomingSnapshots {
     }
   }
 
+  /** Returns whether a recent offer did not fit, and it is too early to ask for another. */
+  boolean lackedSpace(long nowNanos) {
+    return nowNanos < retryNanos;
+  }
+
   private boolean waitsForSpace(long nowNanos) throws IOException {
-    return neededBytes > 0 && nowNanos < retryNanos && snapshots.freeBytes() < neededBytes;
+    return neededBytes > 0 && lackedSpace(nowNanos) && snapshots.freeBytes() < neededBytes;
   }
 
   private void diskFull(Source offered, DiskFullException full, long nowNanos) throws IOException {

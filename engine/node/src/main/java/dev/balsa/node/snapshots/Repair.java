@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  *       members, which may have damage in other places.
  *   <li>It restores the snapshot of a member without damage. The snapshot must include every
  *       applied entry, or clients would see the state go back, so the member stops applying
- *       entries, but only while some member says that it can send one.
+ *       entries, but only while some member says that it can send one, and the transfer makes
+ *       progress (see {@link SnapshotSource}).
  * </ol>
  */
 public final class Repair {

@@ -348,10 +348,15 @@ public final class Snapshotter implements Agent {
   }
 
   private void answered(long from, PeerMessage.RepairResponse response) {
+    long nowNanos = clock.nanos();
     if (response.query().length() == 0) {
-      applier.add(new ApplierMessage.SourceAnswered(from, response.canSendSnapshot()));
+      boolean canSend =
+          response.canSendSnapshot()
+              && !source.isPaused(nowNanos)
+              && !receiving.lackedSpace(nowNanos);
+      applier.add(new ApplierMessage.SourceAnswered(from, canSend));
     } else {
-      jobs.answered(from, response, clock.nanos());
+      jobs.answered(from, response, nowNanos);
     }
   }
 

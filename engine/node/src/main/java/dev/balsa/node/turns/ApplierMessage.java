@@ -1,6 +1,7 @@
 package dev.balsa.node.turns;
 
 import dev.balsa.core.SnapshotMeta;
+import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.PinnedFiles;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
@@ -69,8 +70,11 @@ public sealed interface ApplierMessage
    * A job has ended.
    *
    * @param result the new files of the state, or null if the job was abandoned
+   * @param readError the error that ended the job, if it could not read a file
    */
-  record JobEnded(FileTask task, @Nullable PinnedFiles result) implements ApplierMessage {
+  record JobEnded(
+      FileTask task, @Nullable PinnedFiles result, @Nullable CorruptFileException readError)
+      implements ApplierMessage {
     @Override
     public void drop(String reason) {}
   }

@@ -341,4 +341,42 @@ class StateFilesClusterTest {
         .hasMessageContaining("docs/server/backup.md")
         .hasCauseInstanceOf(CorruptLogException.class);
   }
+
+  @Test
+  void leaderThatCannotReadBackItsSpillsReportsItAndTransfersLeadership() {
+    start(3, LIMITS);
+    Member leader = cluster.leader();
+    leader.disk().stateFilesUnreadable = true;
+    write(leader, FileMachine.PAUSE_COMMANDS, 1);
+    cluster.advance(10_000);
+    assertThat(Objects.requireNonNull(leader.node().status().repair()).isStalled()).isTrue();
+    assertThat(cluster.leader().id()).isNotEqualTo(leader.id());
+    write(1);
+    leader.disk().stateFilesUnreadable = false;
+    awaitState(leader);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void memberAppliesEntriesIfTheSnapshotForItsRepairDoesNotArrive(boolean isDiskFull)
+      throws IOException {
+    start(3, LIMITS);
+    write(6);
+    Member follower = cluster.follower();
+    if (isDiskFull) {
+      follower.disk().fullForStateFiles = true;
+    } else {
+      cluster.network.lose(SnapshotChunk.class::isInstance);
+    }
+    corrupt(firstFile(follower));
+    cluster.until("a repair starts", () -> follower.node().count(Counter.STATE_REPAIRS) > 0);
+    cluster.advance(200);
+    write(1);
+    long index = cluster.leader().node().status().lastIndex();
+    cluster.until("it applies the entry", () -> follower.node().status().appliedIndex() == index);
+    assertThat(follower.node().status().repairing()).isTrue();
+    follower.disk().fullForStateFiles = false;
+    cluster.network.heal();
+    awaitRepair(follower);
+  }
 }

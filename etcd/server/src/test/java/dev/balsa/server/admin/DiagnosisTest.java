@@ -174,7 +174,7 @@ class DiagnosisTest {
             LEVELS);
     assertThat(Diagnosis.lines(repairing, List.of()).getFirst())
         .startsWith(
-            "The state file a is corrupt. The member is waiting for a member that has an intact copy.");
+            "The state file a is corrupt. The member is waiting for a member that has an intact copy");
   }
 
   @Test

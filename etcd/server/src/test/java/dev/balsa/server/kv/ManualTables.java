@@ -78,6 +78,11 @@ public final class ManualTables {
     }
 
     @Override
+    public boolean isReported(String name) {
+      return false;
+    }
+
+    @Override
     public Pin pin() {
       Pin pin =
           new Pin() {
