@@ -26,9 +26,6 @@ public final class ServerLog extends Handler {
   private static final System.Logger LOG = AsyncLogger.of(ServerLog.class);
   private static final Logger BALSA = Logger.getLogger("dev.balsa");
 
-  /** Suppressed, because an untrusted client can trigger unlimited warnings from grpc-java. */
-  private static final Logger GRPC_TRANSPORT = Logger.getLogger("io.grpc.netty");
-
   private static final long FLUSH_MILLIS_MAX = 200;
 
   private final List<PrintStream> outputs = new ArrayList<>();
@@ -89,7 +86,6 @@ public final class ServerLog extends Handler {
     // Debug output from libraries would expose client tokens and passwords.
     root.setLevel(level.equals(Level.FINE) ? Level.INFO : level);
     BALSA.setLevel(level);
-    GRPC_TRANSPORT.setLevel(Level.SEVERE);
   }
 
   private PrintStream open(Path file) throws IOException {

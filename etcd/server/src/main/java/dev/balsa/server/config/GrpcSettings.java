@@ -10,7 +10,7 @@ import dev.balsa.core.Check;
  * @param keepAliveMinMillis the minimum interval between client pings; a client that pings more
  *     often is disconnected; the default is 5,000
  * @param keepAliveIntervalMillis the idle time after which the server pings a connection, at least
- *     10 seconds, or 0 to disable pings; the default is 2 hours
+ *     one second, or 0 to disable pings; the default is 2 hours
  * @param keepAliveTimeoutMillis how long to wait for the response to a ping, or 0 to disable pings;
  *     the default is 20,000
  */

@@ -155,7 +155,7 @@ public abstract class Call extends Exchange {
   /** Completes a unary call with a small response. Called from any thread. */
   protected abstract void respondWhole(Message response);
 
-  /** Removes the timeout and prepares for {@link #sendPiece}, which a later task may then use. */
+  /** Removes the timeout and prepares for {@link #sendPiece}. */
   protected abstract void startPieces();
 
   /**

@@ -15,15 +15,14 @@ import dev.balsa.server.limits.ClientName;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.RequestFields;
 import dev.balsa.server.rpc.RpcMethod;
-import io.grpc.Context;
-import io.grpc.Deadline;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.util.AsciiString;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -33,12 +32,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A call over gRPC. */
 final class GrpcCall extends Call {
-  private static final Metadata.Key<String> OUTCOME = key(ApiError.OUTCOME_HEADER);
-  private static final Metadata.Key<String> ACCEPT_ENCODING = key("grpc-accept-encoding");
+
   private static final List<String> KEPT_NAMES =
       List.of("token", "authorization", "hasleader", EXTENSIONS);
-  private static final List<Metadata.Key<String>> KEPT_KEYS =
-      KEPT_NAMES.stream().map(GrpcCall::key).toList();
+  private static final List<AsciiString> KEPT_KEYS =
+      KEPT_NAMES.stream().map(AsciiString::of).toList();
   private static final ApiError TIMEOUT =
       ApiError.of(ApiError.UNAVAILABLE, "etcdserver: request timed out");
   private static final ApiError LEADER_FAILED =
@@ -53,7 +51,6 @@ final class GrpcCall extends Call {
 
   private final GrpcServer server;
   private final GrpcConnection connection;
-  private final ServerCall<ByteString, ByteString> call;
 
   /**
    * Only the values that services read, because the rest could take more memory than the call
@@ -63,21 +60,22 @@ final class GrpcCall extends Call {
 
   private final GrpcStream stream;
   private final long term;
-  private final int headerBytes;
-  private final @Nullable Deadline deadline = Context.current().getDeadline();
-  private @Nullable ScheduledFuture<?> timeout;
+  private final long startNanos = System.nanoTime();
+  private final long clientTimeoutNanos;
+  private @Nullable ScheduledFuture<?> timer;
   private volatile Map<String, String> responseMetadata = Map.of();
   private boolean started;
   private boolean headersSent;
-  private boolean released;
-  private int code;
+  private boolean closed;
+  private long unsentBytes;
+  private int code = ApiError.CANCELLED;
 
   GrpcCall(
       GrpcServer server,
       GrpcConnection connection,
       RpcMethod method,
-      ServerCall<ByteString, ByteString> call,
-      Metadata metadata) {
+      GrpcStream stream,
+      Http2Headers headers) {
     // Operators must be able to examine and repair a member whose clients overload it.
     super(
         method,
@@ -88,22 +86,17 @@ final class GrpcCall extends Call {
         connection.client.channel.eventLoop());
     this.server = server;
     this.connection = connection;
-    this.call = call;
-    KEPT_KEYS.forEach(key -> this.metadata.add(metadata.get(key)));
-    this.stream = connection.startingStream();
-    this.headerBytes = length(call.getAuthority()) + length(metadata.get(ACCEPT_ENCODING));
+    for (AsciiString key : KEPT_KEYS) {
+      CharSequence value = headers.get(key);
+      metadata.add(value == null ? null : value.toString());
+    }
+    this.stream = stream;
+    this.clientTimeoutNanos = GrpcHeaders.timeoutNanos(headers);
     this.term = server.node.coreStatus().term();
   }
 
-  private static Metadata.Key<String> key(String name) {
-    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
-  }
-
-  ServerCall.Listener<ByteString> start() {
+  void start() {
     stream.deliverTo(this);
-    if (method().type() != RpcMethod.Type.UNARY) {
-      call.setOnReadyThreshold(UNSENT_BYTES_MAX);
-    }
     ApiError rejected = server.clientLimits.checkRate(client());
     if (!stream.charge(retainedBytes()) && rejected == null) {
       rejected = RequestMemory.EXHAUSTED;
@@ -112,26 +105,21 @@ final class GrpcCall extends Call {
       respond(rejected);
     } else if (method().type() == RpcMethod.Type.BIDI_STREAM) {
       started = true;
+      setTimer(GrpcHeaders.NO_TIMEOUT);
       server.methods.start(this, method().prototype());
     } else {
-      int millis = server.timeouts.responseTimeoutMillis();
-      timeout = executor().schedule(this::expire, millis, TimeUnit.MILLISECONDS);
+      setTimer(TimeUnit.MILLISECONDS.toNanos(server.settings.timeouts().responseTimeoutMillis()));
       stream.request();
     }
-    return new Events();
   }
 
-  /** Returns the size of the headers that this call and grpc-java retain. */
+  /** Returns the size of the headers that this call retains. */
   private int retainedBytes() {
-    int bytes = headerBytes;
+    int bytes = 0;
     for (String value : metadata) {
-      bytes += length(value);
+      bytes += value == null ? 0 : value.length();
     }
     return bytes;
-  }
-
-  private static int length(@Nullable String value) {
-    return value == null ? 0 : value.length();
   }
 
   int messageBytesMax() {
@@ -230,13 +218,7 @@ final class GrpcCall extends Call {
     responseMetadata = entries;
   }
 
-  private static Metadata trailers(Map<String, String> entries) {
-    Metadata trailers = new Metadata();
-    entries.forEach((name, value) -> trailers.put(key(name), value));
-    return trailers;
-  }
-
-  /** grpc-java flushes in a later task, and a batch of reads must not exceed the budget first. */
+  /** The flush is a later task, and a batch of reads must not exceed the budget first. */
   @Override
   protected boolean tryReserveWhole(long bytes) {
     return bytes <= GrpcStream.CALL_BYTES || connection.client.tryReserveOutput(bytes);
@@ -248,23 +230,35 @@ final class GrpcCall extends Call {
     onLoop(() -> {
       if (lifecycle.complete()) {
         write(encoded);
-        close(Status.OK, trailers(responseMetadata));
+        succeed();
       }
     });
   }
 
   @Override
   public void clearTimeout() {
-    cancelTimeout();
+    setTimer(GrpcHeaders.NO_TIMEOUT);
     if (!stream.keepRequest()) {
       respond(RequestMemory.EXHAUSTED);
     }
   }
 
-  private void cancelTimeout() {
-    if (timeout != null) {
-      timeout.cancel(false);
-      timeout = null;
+  /** Ends the call after the server's timeout or at the client's deadline, whichever is first. */
+  private void setTimer(long timeoutNanos) {
+    cancelTimer();
+    if (closed || Math.min(timeoutNanos, clientTimeoutNanos) == GrpcHeaders.NO_TIMEOUT) {
+      return;
+    }
+    long remainingNanos = clientTimeoutNanos - (System.nanoTime() - startNanos);
+    Runnable action = timeoutNanos < remainingNanos ? this::expire : () -> reset(Http2Error.CANCEL);
+    timer =
+        executor().schedule(action, Math.min(timeoutNanos, remainingNanos), TimeUnit.NANOSECONDS);
+  }
+
+  private void cancelTimer() {
+    if (timer != null) {
+      timer.cancel(false);
+      timer = null;
     }
   }
 
@@ -285,15 +279,36 @@ final class GrpcCall extends Call {
   }
 
   private void write(ByteString response) {
+    if (closed) {
+      return;
+    }
     sendHeaders();
-    sent(response.size());
-    call.sendMessage(response);
+    int size = response.size();
+    int bytes = GrpcStream.PREFIX_BYTES + size;
+    sent(size);
+    ByteBuf data =
+        connection.client.channel.alloc().buffer(bytes, bytes).writeByte(0).writeInt(size);
+    response.copyTo(data.nioBuffer(GrpcStream.PREFIX_BYTES, size));
+    connection.client.useReservedOutput(bytes);
+    unsentBytes += bytes;
+    // Services reserve the memory of larger messages themselves.
+    connection
+        .write(stream.http2, data.writerIndex(bytes), Math.min(bytes, WHOLE_BYTES_MAX))
+        .addListener(done -> written(bytes));
+  }
+
+  private void written(int bytes) {
+    boolean wasReady = isReady();
+    unsentBytes -= bytes;
+    if (!wasReady && isReady()) {
+      connection.client.execute(this::becameReady);
+    }
   }
 
   private void sendHeaders() {
-    if (!headersSent) {
+    if (!headersSent && !closed) {
       headersSent = true;
-      call.sendHeaders(new Metadata());
+      connection.write(stream.http2, GrpcHeaders.RESPONSE, false);
     }
   }
 
@@ -302,24 +317,27 @@ final class GrpcCall extends Call {
     server.methods.sentBytes().add(bytes);
   }
 
-  /** grpc-java writes the headers in the next task of the event loop. */
   @Override
   protected void startPieces() {
-    cancelTimeout();
+    setTimer(GrpcHeaders.NO_TIMEOUT);
     stream.responding();
     sendHeaders();
   }
 
   @Override
   public Future<Void> sendPiece(ByteBuf piece) {
+    if (closed) {
+      piece.release();
+      return executor().newFailedFuture(new ClosedChannelException());
+    }
     sent(piece.readableBytes());
-    return stream.write(piece);
+    return connection.write(stream.http2, piece, 0);
   }
 
   @Override
   public void finish() {
     if (lifecycle.complete()) {
-      onLoop(() -> close(Status.OK, trailers(responseMetadata)));
+      onLoop(this::succeed);
     }
   }
 
@@ -340,25 +358,27 @@ final class GrpcCall extends Call {
 
   @Override
   protected void goAway() {
-    connection.goAway();
+    if (canRedirect()) {
+      connection.goAway();
+    }
   }
 
   @Override
   protected void redirect() {
     if (lifecycle.complete()) {
-      connection.goAway();
-      connection.client.execute(stream::redirect);
+      goAway();
+      connection.client.execute(() -> reset(Http2Error.REFUSED_STREAM));
     }
   }
 
   @Override
   protected long deadlineNanos() {
-    return deadline == null ? 0 : System.nanoTime() + deadline.timeRemaining(TimeUnit.NANOSECONDS);
+    return clientTimeoutNanos > Long.MAX_VALUE / 2 ? 0 : startNanos + clientTimeoutNanos;
   }
 
   @Override
   public boolean isReady() {
-    return isOpen() && call.isReady();
+    return isOpen() && unsentBytes < UNSENT_BYTES_MAX;
   }
 
   @Override
@@ -384,15 +404,17 @@ final class GrpcCall extends Call {
           case UNKNOWN -> error.code() == ApiError.INTERNAL ? error : unknownOutcome();
           case DONE -> RESPONSE_LOST;
         };
-    Metadata trailers = trailers(reported.headers());
-    trailers.put(OUTCOME, outcome.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+    Map<String, String> outcomeHeader =
+        Map.of(ApiError.OUTCOME_HEADER, outcome.name().toLowerCase(Locale.ROOT).replace('_', '-'));
     boolean retryable = outcome == Outcome.NOT_DONE && reported.code() == ApiError.UNAVAILABLE;
     onLoop(() -> {
       if (retryable && headersSent && method().type() == RpcMethod.Type.UNARY && canRedirect()) {
         // After part of a message, grpc-go reports any status as INTERNAL, which is not retried.
-        connection.client.execute(stream::redirect);
+        connection.client.execute(() -> reset(Http2Error.REFUSED_STREAM));
       } else {
-        close(Status.fromCodeValue(reported.code()).withDescription(reported.message()), trailers);
+        close(
+            reported.code(),
+            GrpcHeaders.add(GrpcHeaders.error(reported, headersSent), outcomeHeader));
       }
     });
   }
@@ -402,35 +424,33 @@ final class GrpcCall extends Call {
     return now.term() == term && now.leader() != HardState.NONE ? TIMEOUT : LEADER_FAILED;
   }
 
-  private void close(Status status, Metadata trailers) {
-    if (!released) {
-      code = status.getCode().value();
+  private void succeed() {
+    sendHeaders();
+    close(0, GrpcHeaders.ok(responseMetadata));
+  }
+
+  private void close(int status, Http2Headers trailers) {
+    if (!closed) {
+      closed = true;
+      code = status;
       stream.finish();
-      call.close(status, trailers);
+      connection.write(stream.http2, trailers, true);
     }
   }
 
-  private void release(int lastCode) {
-    released = true;
-    cancelTimeout();
+  /**
+   * Ends the call without a status. REFUSED_STREAM permits the client to resend it (RFC 9113, 8.7).
+   */
+  private void reset(Http2Error error) {
+    release();
+    connection.reset(stream.http2, error);
+  }
+
+  /** Ends the call, because its stream has closed or is being reset. Idempotent. */
+  void release() {
+    closed = true;
+    cancelTimer();
     stream.finish();
-    ended(lastCode);
-  }
-
-  private final class Events extends ServerCall.Listener<ByteString> {
-    @Override
-    public void onReady() {
-      becameReady();
-    }
-
-    @Override
-    public void onComplete() {
-      release(code);
-    }
-
-    @Override
-    public void onCancel() {
-      release(ApiError.CANCELLED);
-    }
+    ended(code);
   }
 }

@@ -5,7 +5,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.balsa.server.error.ApiError;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -26,7 +25,7 @@ final class GrpcStream {
   static final int CALL_BYTES = 4 << 10;
 
   /** A compression flag and a length precede each message. */
-  private static final int PREFIX_BYTES = 5;
+  static final int PREFIX_BYTES = 5;
 
   /** The unread bytes that {@link #CALL_BYTES} includes. */
   private static final int INCLUDED_BYTES = 512;
@@ -44,11 +43,14 @@ final class GrpcStream {
     CLIENT
   }
 
+  final Http2Stream http2;
   private final GrpcConnection connection;
-  private final Http2Stream stream;
   private final RequestMemory memory;
 
-  /** Null until the call starts, and once it needs no more requests. */
+  /** Null if the stream was rejected without a call. */
+  private @Nullable GrpcCall owner;
+
+  /** The owner, for as long as it needs requests. */
   private @Nullable GrpcCall call;
 
   /** The bytes that have arrived but are not wanted yet. The window limits them. */
@@ -66,9 +68,9 @@ final class GrpcStream {
   private boolean reading;
   private boolean ended;
 
-  GrpcStream(GrpcConnection connection, Http2Stream stream) {
+  GrpcStream(GrpcConnection connection, Http2Stream http2) {
     this.connection = connection;
-    this.stream = stream;
+    this.http2 = http2;
     this.memory = new RequestMemory(connection.client);
   }
 
@@ -78,7 +80,7 @@ final class GrpcStream {
    * @param headerBytes the memory that the call retains for its headers
    */
   boolean charge(int headerBytes) {
-    if (stream.state() == Http2Stream.State.CLOSED) {
+    if (http2.state() == Http2Stream.State.CLOSED) {
       return true;
     }
     callBytes = CALL_BYTES + (long) headerBytes;
@@ -91,11 +93,8 @@ final class GrpcStream {
     return !rejected;
   }
 
-  boolean hasCall() {
-    return callBytes > 0;
-  }
-
   void deliverTo(GrpcCall newCall) {
+    owner = newCall;
     call = newCall;
   }
 
@@ -116,16 +115,6 @@ final class GrpcStream {
     memory.awaitClient(true);
   }
 
-  /** See {@link GrpcConnection#write}. */
-  ChannelFuture write(ByteBuf data) {
-    return connection.write(stream, data);
-  }
-
-  /** See {@link GrpcConnection#redirect}. */
-  void redirect() {
-    connection.redirect(stream);
-  }
-
   void onData(ByteBuf data) {
     if (call != null) {
       call.arrived(data.readableBytes());
@@ -134,7 +123,7 @@ final class GrpcStream {
       read(data);
     }
     if (call == null) {
-      connection.consumed(stream, data.readableBytes());
+      connection.consumed(http2, data.readableBytes());
     } else if (data.isReadable()) {
       buffer(data);
       readUnread();
@@ -148,6 +137,9 @@ final class GrpcStream {
 
   void onClosed() {
     finish();
+    if (owner != null) {
+      owner.release();
+    }
     if (rejected) {
       connection.client.queued(-callBytes);
       connection.rejectedStreams--;
@@ -237,7 +229,7 @@ final class GrpcStream {
     int bytes = before - in.readableBytes();
     if (bytes > 0) {
       connection.client.memory().transferred(bytes);
-      connection.consumed(stream, bytes);
+      connection.consumed(http2, bytes);
     }
   }
 
@@ -259,7 +251,7 @@ final class GrpcStream {
     if (messageBytes < messageLength) {
       if (wait == Wait.NOTHING && COPIES * (long) messageLength > RequestMemory.SMALL_BYTES) {
         waitFor(Wait.CLIENT);
-        connection.allow(stream, messageLength);
+        connection.allow(http2, messageLength);
       }
       return false;
     }

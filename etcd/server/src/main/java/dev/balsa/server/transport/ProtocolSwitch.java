@@ -104,12 +104,11 @@ final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
   private void serveWhenAdmitted(ChannelHandlerContext ctx, long waitedMillis) {
     if (grpc.gate.admitsConnection(waitedMillis)
         || first.toString(StandardCharsets.ISO_8859_1).contains(BALSA_SETTING)) {
-      grpc.serve(
-          connection,
-          () -> {
-            leave(ctx);
-            connection.readContinuously();
-          });
+      if (ctx.channel().isActive()) {
+        grpc.serve(connection);
+        leave(ctx);
+        connection.readContinuously();
+      }
     } else if (ctx.channel().isActive()) {
       if (first.size() < HANDSHAKE_BYTES_MAX) {
         ctx.read();

@@ -174,11 +174,7 @@ final class EventSender {
       return;
     }
     writing = true;
-    // grpc-java has already scheduled a task that writes the earlier messages.
-    call.executor().execute(() -> call.run(() -> writeNow(bytes)));
-  }
 
-  private void writeNow(ByteString bytes) {
     ByteBuf piece = ByteBufAllocator.DEFAULT.directBuffer(bytes.size(), bytes.size());
     bytes.copyTo(piece.nioBuffer(0, bytes.size()));
     permit.awaitClient(true);

@@ -1,14 +1,17 @@
 package dev.balsa.server.transport;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
 import dev.balsa.server.TestServer;
 import dev.balsa.server.TestSettings;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,6 +27,8 @@ final class RawHttp2 implements AutoCloseable {
   static final int PING = 6;
   static final int GOAWAY = 7;
   static final int WINDOW_UPDATE = 8;
+  static final int CONTINUATION = 9;
+
   static final int END_STREAM = 1;
   static final int END_HEADERS = 4;
   static final int FRAME_BYTES_MAX = 16 << 10;
@@ -72,7 +77,7 @@ final class RawHttp2 implements AutoCloseable {
   }
 
   /** Encodes a literal header field without indexing (RFC 7541, 6.2.2). */
-  private static String header(String name, String value) {
+  static String header(String name, String value) {
     return "\0" + (char) name.length() + name + (char) value.length() + value;
   }
 
@@ -133,6 +138,12 @@ final class RawHttp2 implements AutoCloseable {
     send(PING, 0, 0, new byte[8]);
     await(PING, 0);
     return List.copyOf(received);
+  }
+
+  /** Discards frames until the server has closed the connection. */
+  void awaitClosed() {
+    assertThatThrownBy(() -> await(frame -> false))
+        .isInstanceOfAny(EOFException.class, SocketException.class);
   }
 
   @Override

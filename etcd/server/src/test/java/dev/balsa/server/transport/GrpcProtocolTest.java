@@ -1,0 +1,248 @@
+package dev.balsa.server.transport;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.etcd.rpc.PutRequest;
+import dev.balsa.server.TestServer;
+import dev.balsa.server.TestSettings;
+import dev.balsa.server.config.GrpcSettings;
+import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.error.ApiError;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Headers;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketException;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the rules of gRPC over HTTP/2, and the known attacks on HTTP/2. */
+class GrpcProtocolTest {
+  private static final byte[] CANCEL = {0, 0, 0, 8};
+
+  private static byte[] headers(String path, Map<String, String> changes) {
+    Map<String, String> fields = new TreeMap<>();
+    fields.putAll(
+        Map.of(
+            ":method",
+            "POST",
+            ":scheme",
+            "http",
+            ":path",
+            path,
+            "content-type",
+            "application/grpc"));
+    fields.putAll(changes);
+    StringBuilder block = new StringBuilder();
+    fields.forEach((name, value) -> block.append(RawHttp2.header(name, value)));
+    return block.toString().getBytes(ISO_8859_1);
+  }
+
+  private static void assertServes(RawHttp2 client, int stream) throws IOException {
+    client.open(stream, "KV/Put");
+    client.data(stream, PutRequest.getDefaultInstance());
+    assertThat(client.await(RawHttp2.HEADERS, stream).isTrailers()).isTrue();
+  }
+
+  private static byte[] repeated(int count, byte[] frame) {
+    ByteArrayOutputStream frames = new ByteArrayOutputStream();
+    for (int i = 0; i < count; i++) {
+      frames.writeBytes(frame);
+    }
+    return frames.toByteArray();
+  }
+
+  /** Sends frames until the server disconnects, and checks that it serves another client. */
+  private static void assertDisconnects(TestServer served, RawHttp2 attacker, byte[] frames)
+      throws IOException {
+    try {
+      attacker.socket.getOutputStream().write(frames);
+    } catch (SocketException closed) {
+      // The server need not read all of them.
+    }
+    attacker.awaitClosed();
+    try (RawHttp2 other = new RawHttp2(served)) {
+      assertServes(other, 1);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "content-type, application/json, 415, 13",
+    ":method, GET, 405, 13",
+    "grpc-timeout, 5 seconds, 400, 13",
+    "grpc-encoding, zstd, 200, 12",
+    ":path, /etcdserverpb.KV/Missing, 200, 12",
+    ":path, /etcdserverpb.kv/put, 200, 12"
+  })
+  void answersMalformedHeadersAndKeepsTheConnection(
+      String name, String value, String httpStatus, int grpcStatus)
+      throws IOException, Http2Exception {
+    try (TestServer served = new TestServer();
+        RawHttp2 client = new RawHttp2(served)) {
+      client.send(
+          RawHttp2.HEADERS,
+          RawHttp2.END_HEADERS,
+          1,
+          headers("/etcdserverpb.KV/Put", Map.of(name, value)));
+      RawHttp2.Frame frame = client.await(RawHttp2.HEADERS, 1);
+      Http2Headers response =
+          new DefaultHttp2HeadersDecoder()
+              .decodeHeaders(1, Unpooled.copiedBuffer(frame.payload(), ISO_8859_1));
+      assertThat(frame.isTrailers()).isTrue();
+      assertThat(response.status()).hasToString(httpStatus);
+      assertThat(response.getInt("grpc-status")).isEqualTo(grpcStatus);
+      assertThat(client.await(RawHttp2.RST_STREAM, 1).number()).isZero();
+      assertServes(client, 3);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "7n, 7", "7u, 7000", "7m, 7000000", "7S, 7000000000", "1M, 60000000000", "1H, 3600000000000",
+        "0S, 0",
+    "99999999H, 9223372036854775807", "123456789n, -1", "S, -1", "-1S, -1", "7, -1", "7s, -1",
+        "'', -1"
+  })
+  void parsesTimeouts(String text, long nanos) {
+    assertThat(GrpcHeaders.timeoutNanos(new DefaultHttp2Headers().add("grpc-timeout", text)))
+        .isEqualTo(nanos);
+  }
+
+  @Test
+  void percentEncodesMessages() {
+    assertThat(
+            GrpcHeaders.error(ApiError.of(ApiError.INTERNAL, "5% ü\n"), true).get("grpc-message"))
+        .hasToString("5%25 %C3%BC%0A");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"KV/Put", "Watch/Watch"})
+  void endsACallAtItsDeadline(String method) throws IOException {
+    try (TestServer served = new TestServer();
+        RawHttp2 client = new RawHttp2(served)) {
+      client.send(
+          RawHttp2.HEADERS,
+          RawHttp2.END_HEADERS,
+          1,
+          headers("/etcdserverpb." + method, Map.of("grpc-timeout", "20m")));
+      assertThat(client.await(RawHttp2.RST_STREAM, 1).number()).isEqualTo(Http2Error.CANCEL.code());
+      assertServes(client, 3);
+    }
+  }
+
+  @Test
+  void disconnectsAClientThatDoesNotCompleteTheHandshake() throws IOException {
+    ServerSettings base = TestSettings.SERVER;
+    int longMillis = TestSettings.LONG_MILLIS;
+    ServerSettings settings =
+        new ServerSettings(
+            1,
+            base.memoryBytes(),
+            base.requests(),
+            base.connectionsMax(),
+            new ServerSettings.Timeouts(10 * longMillis, 50, longMillis, longMillis, 60_000),
+            base.rates(),
+            base.grpc(),
+            base.services());
+    try (TestServer served = new TestServer(settings);
+        Socket socket = new Socket(served.address().getAddress(), served.address().getPort())) {
+      socket.setSoTimeout(longMillis);
+      socket.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(ISO_8859_1));
+      try {
+        socket.getInputStream().readAllBytes();
+      } catch (SocketException reset) {
+        // A timeout would be another exception.
+      }
+    }
+  }
+
+  @Test
+  void disconnectsAClientThatStopsAnsweringPings() throws IOException {
+    try (TestServer served =
+            new TestServer(TestSettings.SERVER.with(new GrpcSettings(100, 0, 1, 50)));
+        RawHttp2 client = new RawHttp2(served)) {
+      client.open(1, "Watch/Watch");
+      assertThat(client.await(RawHttp2.PING, 0).flags()).isZero();
+      client.awaitClosed();
+    }
+  }
+
+  /**
+   * CVE-2023-44487. Cancellation is normal for etcd's clients, so it must be cheap, not forbidden.
+   */
+  @Test
+  void rapidResetsLeaveNoCalls() throws IOException {
+    int streams = 5_000;
+    try (TestServer served = new TestServer(TestSettings.SERVER.withMemoryBytes(4 << 20));
+        RawHttp2 client = new RawHttp2(served)) {
+      ByteArrayOutputStream frames = new ByteArrayOutputStream();
+      for (int stream = 1; stream < 2 * streams; stream += 2) {
+        frames.writeBytes(
+            RawHttp2.frame(
+                RawHttp2.HEADERS,
+                RawHttp2.END_HEADERS,
+                stream,
+                RawHttp2.headers("Watch/Watch", "a")));
+        frames.writeBytes(RawHttp2.frame(RawHttp2.RST_STREAM, 0, stream, CANCEL));
+      }
+      client.socket.getOutputStream().write(frames.toByteArray());
+      // Calls that were still charged would take five times the budget, and later ones would be
+      // rejected.
+      assertThat(client.sync())
+          .noneMatch(frame -> frame.stream() != 0 || frame.type() == RawHttp2.GOAWAY);
+      assertServes(client, 2 * streams + 1);
+    }
+  }
+
+  /** CVE-2024-27316 and its relatives. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, RawHttp2.FRAME_BYTES_MAX})
+  void continuationFloodEndsTheConnection(int frameBytes) throws IOException {
+    try (TestServer served = new TestServer();
+        RawHttp2 client = new RawHttp2(served)) {
+      client.send(RawHttp2.HEADERS, 0, 1, RawHttp2.headers("KV/Put", "a"));
+      assertDisconnects(
+          served,
+          client,
+          repeated(100, RawHttp2.frame(RawHttp2.CONTINUATION, 0, 1, new byte[frameBytes])));
+    }
+  }
+
+  /** CVE-2019-9515. */
+  @Test
+  void settingsFloodEndsTheConnection() throws IOException {
+    try (TestServer served = new TestServer();
+        RawHttp2 client = new RawHttp2(served)) {
+      assertDisconnects(
+          served, client, repeated(10_000, RawHttp2.frame(RawHttp2.SETTINGS, 0, 0, new byte[0])));
+    }
+  }
+
+  /** CVE-2019-9512. */
+  @Test
+  void pingFloodEndsTheConnectionWithTheReasonThatClientsRecognize() throws IOException {
+    try (TestServer served =
+            new TestServer(TestSettings.SERVER.with(new GrpcSettings(100, 3_600_000, 0, 0)));
+        RawHttp2 client = new RawHttp2(served)) {
+      byte[] ping = RawHttp2.frame(RawHttp2.PING, 0, 0, new byte[8]);
+      for (int call = 0; call < 5; call++) {
+        client.socket.getOutputStream().write(repeated(2, ping));
+        assertServes(client, 2 * call + 1);
+      }
+      client.socket.getOutputStream().write(repeated(3, ping));
+      assertThat(client.await(RawHttp2.GOAWAY, 0).payload()).endsWith("too_many_pings");
+      assertDisconnects(served, client, repeated(10_000, ping));
+    }
+  }
+}
