@@ -18,21 +18,31 @@ final class SalvageReport {
       text.append("Lost the key ").append(quoted(key)).append(".\n");
     }
     for (KeyRange range : salvage.losses().ranges()) {
-      Bytes to = range.to();
-      text.append(
-          "Keys with unknown names may be missing from %s up to %s.\n"
-              .formatted(
-                  range.from().isEmpty() ? "the start" : quoted(range.from()),
-                  to == null ? "the end" : quoted(to)));
+      text.append("Keys with unknown names may be missing %s.\n".formatted(text(range)));
     }
     if (salvage.logProblem() != null) {
       text.append(
-          ("No entry after %s was applied, because %s. The last known entry is %s. The keys that"
-                  + " those entries changed have earlier values; 'balsa log cat' shows the readable"
-                  + " entries.\n")
-              .formatted(salvage.appliedIndex(), salvage.logProblem(), salvage.lastIndex()));
+          ("No entry after %s was applied, because %s. Later changes of keys, leases, users,"
+                  + " roles and state machines are lost.\n")
+              .formatted(salvage.appliedIndex(), salvage.logProblem()));
+    }
+    for (KeyRange range : salvage.staleRanges()) {
+      text.append(
+          range.equals(KeyRange.ALL)
+              ? "Any key may be stale, even if it is not listed, because entries cannot be read.\n"
+              : range.isSingleKey()
+                  ? "Possibly stale: the key " + quoted(range.from()) + ".\n"
+                  : "Possibly stale: the keys " + text(range) + ".\n");
     }
     return text.isEmpty() ? "No loss was found.\n" : text.toString();
+  }
+
+  private static String text(KeyRange range) {
+    Bytes to = range.to();
+    return "from %s up to %s"
+        .formatted(
+            range.from().isEmpty() ? "the start" : quoted(range.from()),
+            to == null ? "the end" : quoted(to));
   }
 
   private static String quoted(Bytes key) {
@@ -43,8 +53,8 @@ final class SalvageReport {
   static void addTo(JsonWriter json, Salvage salvage) {
     json.number("keys", salvage.store().view().keyCount())
         .number("lastIndex", salvage.appliedIndex())
-        .number("lastKnownIndex", salvage.lastIndex())
         .bool("logComplete", salvage.logProblem() == null)
+        .array("staleRanges", salvage.staleRanges().stream().map(SalvageReport::json).toList())
         .array("lostKeys", salvage.losses().keys().stream().map(SalvageReport::json).toList())
         .array("lostRanges", salvage.losses().ranges().stream().map(SalvageReport::json).toList());
   }

@@ -100,6 +100,6 @@ final class LogDirectory {
             + corruption.reason()
             + ". Do not modify the directory. If other members are healthy, move it "
             + "aside and rejoin as a new member; if this is the only member, restore a "
-            + "backup.");
+            + "backup or use 'balsa restore --salvage'.");
   }
 }

@@ -11,12 +11,16 @@ import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.listing.LogItem;
+import dev.balsa.log.listing.LogScanner;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +47,7 @@ class SalvageTest {
       names.put("lost", "DAMAGED" + "x".repeat(5000));
       former.raftNode().reclaimSpace().get();
       former.machine(Sum.class).apply(10L);
+      former.backUp(directory.resolve("earlier"));
       names.put("recent", "FIRST" + "x".repeat(5000));
       names.put("kept", "SECOND");
       former.machine(Sum.class).apply(100L);
@@ -66,6 +71,10 @@ class SalvageTest {
   private static JsonNode json(Run run) {
     assertThat(run.code()).as(run.err()).isZero();
     return JsonMapper.shared().readTree(run.out());
+  }
+
+  private static String key(JsonNode base64) {
+    return Bytes.wrap(Base64.getDecoder().decode(base64.asString())).utf8();
   }
 
   private void damage(String source, String suffix, String text) throws IOException {
@@ -92,8 +101,8 @@ class SalvageTest {
     assertThat(result.get("logComplete").asBoolean()).isTrue();
     assertThat(result.get("lostRanges")).isEmpty();
     assertThat(result.get("lostKeys")).hasSize(1);
-    byte[] key = Base64.getDecoder().decode(result.get("lostKeys").get(0).asString());
-    assertThat(Bytes.wrap(key).utf8()).contains("lost");
+    assertThat(result.get("staleRanges")).isEmpty();
+    assertThat(key(result.get("lostKeys").get(0))).contains("lost");
     try (EmbeddedMember restored = cluster.directory(directory.resolve("new")).start(1)) {
       assertThat(restored.machine(Sum.class).apply(1000L)).isEqualTo(1111);
       var names = restored.map("names", String.class);
@@ -107,7 +116,9 @@ class SalvageTest {
   @Test
   void stopsAtCorruptEntryAndSaysSo() throws IOException {
     damage("backup", ".segment", "FIRST");
-    assertThat(salvage("backup", "--force").out()).contains("No entry after", "log is corrupt");
+    assertThat(salvage("backup", "--force").out())
+        .contains("No entry after", "log is corrupt", "Any key may be stale")
+        .containsPattern("Possibly stale: the key .*kept");
     try (EmbeddedMember restored = cluster.directory(directory.resolve("new")).start(1)) {
       assertThat(restored.machine(Sum.class).apply(1000L)).isEqualTo(1011);
       var names = restored.map("names", String.class);
@@ -122,8 +133,53 @@ class SalvageTest {
     damage("backup", "keys", "balsatb");
     JsonNode result = json(salvage("backup", "--json"));
     assertThat(result.get("logComplete").asBoolean()).isFalse();
-    assertThat(result.get("lastIndex").asLong()).isLessThan(result.get("lastKnownIndex").asLong());
+    assertThat(result.get("staleRanges").valueStream().map(range -> key(range.get("key"))))
+        .satisfiesExactly(
+            key -> assertThat(key).contains("recent"), key -> assertThat(key).contains("kept"));
     assertThat(result.get("lostRanges").toString())
         .isEqualTo("[{\"key\":\"\",\"rangeEnd\":\"AA==\"}]");
+  }
+
+  @Test
+  void toleratesMalformedManifest() throws IOException {
+    Files.writeString(directory.resolve("backup/backup.properties"), "id=\\uZZ");
+    assertThat(json(salvage("backup", "--json")).get("lostKeys")).isEmpty();
+  }
+
+  @Test
+  void doesNotMistakeTableThatCannotBeOpenedForLostData() throws IOException {
+    Path backup = directory.resolve("backup");
+    for (String name : FileDisk.at(backup).list()) {
+      if (name.startsWith("changes")) {
+        // Unlike missing permissions, a loop of links also stops root.
+        Files.delete(backup.resolve(name));
+        Files.createSymbolicLink(backup.resolve(name), Path.of(name));
+      }
+    }
+    Run run = salvage("backup", "--json");
+    assertThat(run.code()).as(run.out()).isNotZero();
+    assertThat(run.err()).contains("changes");
+  }
+
+  @Test
+  void warnsIfTheLastWriteIsIncomplete() throws IOException {
+    Path data = directory.resolve("data");
+    List<LogItem.EntryAppended> entries = new ArrayList<>();
+    LogScanner.of(data)
+        .cat(item -> {
+          if (item instanceof LogItem.EntryAppended entry
+              && entry.entry().payload().utf8().contains("FIRST")) {
+            entries.add(entry);
+          }
+        });
+    Path segment = data.resolve(entries.getLast().file());
+    byte[] bytes = Files.readAllBytes(segment);
+    byte[] earlier =
+        Files.readAllBytes(directory.resolve("earlier").resolve(segment.getFileName()));
+    int lostFrom = ((int) entries.getLast().offset() / 512 + 2) * 512;
+    System.arraycopy(earlier, lostFrom, bytes, lostFrom, bytes.length - lostFrom);
+    Files.write(segment, bytes);
+    assertThat(LogScanner.of(data).verify().isIntact()).isTrue();
+    assertThat(salvage("data", "--force").out()).contains("Any key may be stale");
   }
 }

@@ -2,6 +2,7 @@ package dev.balsa.kv.requests;
 
 import dev.balsa.core.Bytes;
 import java.util.Arrays;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,26 @@ public record KeyRange(Bytes from, @Nullable Bytes to) {
       return new KeyRange(key, successor(key));
     }
     return new KeyRange(key, rangeEnd.equals(NO_END) ? null : rangeEnd);
+  }
+
+  /** Returns the ranges that a request may read or write, except for the keys of leases. */
+  public static Stream<KeyRange> accessedBy(Request request) {
+    return switch (request) {
+      case PutRequest put -> Stream.of(of(put.key(), Bytes.EMPTY));
+      case AddRequest add -> Stream.of(of(add.key(), Bytes.EMPTY));
+      case DeleteRangeRequest delete -> Stream.of(delete.keys());
+      case RangeRequest range -> Stream.of(range.keys());
+      case PutSequentialRequest put -> Stream.of(PutSequentialRequest.numbered(put.prefix()));
+      case TakeRequest take ->
+          Stream.of(take.prefix(), take.markerPrefix())
+              .map(prefix -> RangeRequest.prefix(prefix).keys());
+      case TxnRequest txn ->
+          Stream.concat(
+              txn.compare().stream().map(Compare::keys),
+              Stream.concat(txn.success().stream(), txn.failure().stream())
+                  .flatMap(KeyRange::accessedBy));
+      case ControlRequest control -> Stream.empty();
+    };
   }
 
   /** Returns the range end that selects all keys with the given prefix. */

@@ -29,6 +29,9 @@ final class FinalEntries {
   /** Whether corruption may hide entries that follow the snapshot. */
   private boolean hasGap;
 
+  /** Whether the last write is incomplete, or the segment after the last one is missing. */
+  private boolean endsAbruptly;
+
   private FinalEntries(long nextIndex) {
     this.nextIndex = nextIndex;
   }
@@ -37,7 +40,7 @@ final class FinalEntries {
    * Visits the entries in order, up to the given index. The files must not change. Entries after
    * corruption are omitted, unless the snapshot covers the corrupt part.
    *
-   * @return whether corruption may have hidden entries
+   * @return whether the log may have had further entries
    */
   static boolean forEach(LogScanner log, LogId snapshot, long toIndex, Visitor visitor)
       throws IOException {
@@ -54,7 +57,8 @@ final class FinalEntries {
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());
     }
-    return entries.hasGap;
+    // After corruption, the scanner no longer reports missing segments.
+    return entries.hasGap || entries.endsAbruptly || entries.nextIndex <= entries.lastIndex;
   }
 
   private void note(LogItem item) {
@@ -64,7 +68,10 @@ final class FinalEntries {
       endWith(moved.start().index(), moved.start().term());
     } else if (item instanceof LogItem.Corruption) {
       hasGap = true;
+    } else if (item instanceof LogItem.SegmentStart) {
+      endsAbruptly = false;
     }
+    endsAbruptly |= item instanceof LogItem.SegmentEnd || item instanceof LogItem.TornTail;
   }
 
   private void endWith(long index, long term) {

@@ -22,6 +22,7 @@ import dev.balsa.log.segments.SegmentHeader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.DateTimeException;
@@ -111,9 +112,8 @@ public record LogBackup(
         || FileChecks.exists(directory.resolve(DataDirectory.UNFINISHED))) {
       throw new CorruptBackupException(directory, "not a backup, or the backup is incomplete");
     }
-    try (InputStream in = Files.newInputStream(directory.resolve(MANIFEST))) {
-      Properties manifest = new Properties();
-      manifest.load(in);
+    try {
+      Properties manifest = manifest(directory);
       int level = Integer.parseInt(manifest.getProperty("level", ""));
       UnsupportedFormatException.checkLevel("the backup " + directory, level, highestLevel);
       int format = Integer.parseInt(manifest.getProperty("format", ""));
@@ -144,6 +144,26 @@ public record LogBackup(
           directory, e.file() + " is corrupt at byte " + e.offset() + ": " + e.why());
     } catch (IllegalArgumentException | DateTimeException e) {
       throw new CorruptBackupException(directory, MANIFEST + " is corrupt: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Returns a property of a backup's manifest, without verifying the backup. The result is empty if
+   * the directory is not a backup, or the property is lost.
+   */
+  public static String recorded(Path directory, String property) throws IOException {
+    try {
+      return manifest(directory).getProperty(property, "");
+    } catch (NoSuchFileException | IllegalArgumentException missingOrMalformed) {
+      return "";
+    }
+  }
+
+  private static Properties manifest(Path directory) throws IOException {
+    try (InputStream in = Files.newInputStream(directory.resolve(MANIFEST))) {
+      Properties manifest = new Properties();
+      manifest.load(in);
+      return manifest;
     }
   }
 

@@ -1,15 +1,10 @@
 package dev.balsa.log.backup;
 
-import static dev.balsa.log.directory.StagedDirectory.MANIFEST;
-
-import dev.balsa.core.Configuration;
 import dev.balsa.core.Entry;
 import dev.balsa.core.LogId;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.Disk;
-import dev.balsa.log.directory.DirectorySummary;
-import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.files.FileList;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
@@ -18,10 +13,6 @@ import dev.balsa.log.snapshots.SnapshotReader;
 import dev.balsa.log.snapshots.SnapshotScan;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Properties;
 import java.util.function.Consumer;
 
 /**
@@ -38,7 +29,6 @@ public final class ReadableLog {
   private final Disk disk;
   private final LogScanner scanner;
   private final LogScanner.Verdict verdict;
-  private long lastIndex;
 
   /**
    * Scans the log.
@@ -52,11 +42,6 @@ public final class ReadableLog {
     if (start().index() < verdict.start().index()) {
       BackupCopy.requireIntact(verdict.findings());
     }
-    scanner.cat(item -> {
-      if (item instanceof LogItem.EntryAppended appended) {
-        lastIndex = appended.entry().index();
-      }
-    });
   }
 
   /** Returns the last entry of the snapshot, or the origin if there is none. */
@@ -65,9 +50,9 @@ public final class ReadableLog {
     return snapshot == null ? LogId.ORIGIN : snapshot.logStart();
   }
 
-  /** Returns the index of the last entry that was found, which may lie beyond corruption. */
-  public long lastIndex() {
-    return Math.max(lastIndex, start().index());
+  /** Returns whether the log and its snapshot are free of corruption. */
+  public boolean isIntact() {
+    return verdict.isIntact();
   }
 
   /** Returns the state files of the snapshot, which have not been verified. */
@@ -87,43 +72,23 @@ public final class ReadableLog {
   }
 
   /**
-   * Visits the entries after the snapshot in order. The last ones may be uncommitted.
+   * Visits the entries after the snapshot in order, up to the first gap. The last ones may be
+   * uncommitted.
    *
-   * @return whether corruption may have hidden further entries
+   * @return whether the log may have had entries that cannot be read
    */
   public boolean readEntries(Consumer<Entry> visitor) throws IOException {
     return FinalEntries.forEach(scanner, start(), Long.MAX_VALUE, visitor::accept);
   }
 
-  /** Returns the peer addresses of the voters, as far as the log's directory still has them. */
-  public List<String> voterAddresses(Path directory, int highestLevel) throws IOException {
-    if (FileChecks.exists(directory.resolve(MANIFEST))) {
-      return manifest(directory).getProperty("voters", "").lines().toList();
-    }
-    SnapshotMeta snapshot = verdict.snapshot();
-    if (verdict.isIntact()) {
-      return DirectorySummary.voterAddresses(directory, directory, highestLevel);
-    }
-    Configuration configuration = snapshot == null ? Configuration.NONE : snapshot.configuration();
-    return configuration.addresses().stream()
-        .filter(each -> configuration.voters().contains(each.member()))
-        .map(Configuration.Address::address)
-        .toList();
-  }
-
-  /** Returns the last index that a backup recorded, or 0. Its log may have been truncated since. */
-  public static long recordedLastIndex(Path directory) throws IOException {
-    String recorded = manifest(directory).getProperty("lastIndex", "");
-    return recorded.matches("[0-9]{1,18}") ? Long.parseLong(recorded) : 0;
-  }
-
-  private static Properties manifest(Path directory) throws IOException {
-    Properties manifest = new Properties();
-    if (FileChecks.exists(directory.resolve(MANIFEST))) {
-      try (InputStream in = Files.newInputStream(directory.resolve(MANIFEST))) {
-        manifest.load(in);
+  /**
+   * Visits all readable entries after an index, including overwritten ones and those after gaps.
+   */
+  public void readEntriesAfter(long index, Consumer<Entry> visitor) throws IOException {
+    scanner.cat(item -> {
+      if (item instanceof LogItem.EntryAppended appended && appended.entry().index() > index) {
+        visitor.accept(appended.entry());
       }
-    }
-    return manifest;
+    });
   }
 }

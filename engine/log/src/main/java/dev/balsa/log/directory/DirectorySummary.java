@@ -72,20 +72,25 @@ public record DirectorySummary(
     if (slot == null || segments.isEmpty()) {
       throw new DataDirectoryException(directory, new Problem.Empty());
     }
-    DirectorySummary summary = read(directory, slot, segments.getLast());
-    // A recovered member has no peer from which it could repair a file.
+    Listing log = new Listing(slot.initialVoters());
     LogScanner scanner = LogScanner.of(directory);
+    scanner.cat(log::add);
+    if (log.corruption != null) {
+      throw log.corruption.toException();
+    }
+    // A recovered member has no peer from which it could repair a file.
     List<LogItem.Corruption> corrupt =
         scanner.verifyFiles(scanner.files(), /* readsContents= */ true);
     if (!corrupt.isEmpty()) {
       throw corrupt.getFirst().toException();
     }
-    return summary;
+    Path newest = directory.resolve(SegmentHeader.fileName(segments.getLast()));
+    return summarize(slot, log, Files.getLastModifiedTime(newest).toInstant());
   }
 
   /**
    * Returns the addresses of the voters according to a copy of a member's log, or an empty list if
-   * the member's identity is lost.
+   * the member's identity is lost. Corrupt parts of the log are skipped.
    *
    * @param directory the member's data directory; the member may be running
    */
@@ -100,20 +105,13 @@ public record DirectorySummary(
     if (slot == null) {
       return List.of();
     }
-    FileDisk disk = FileDisk.at(copy);
-    DirectorySummary look = read(copy, slot, LogWalk.ids(disk, disk.list()).getLast());
+    Listing log = new Listing(slot.initialVoters());
+    LogScanner.of(copy).cat(log::add);
+    DirectorySummary look = summarize(slot, log, Instant.EPOCH);
     return look.members().voters().stream().map(look::address).filter(a -> !a.isEmpty()).toList();
   }
 
-  private static DirectorySummary read(Path directory, IdentitySlot slot, long lastSegment)
-      throws IOException {
-    Listing log = new Listing(slot.initialVoters());
-    LogScanner.of(directory).cat(log::add);
-    LogItem.Corruption corruption = log.corruption;
-    if (corruption != null) {
-      throw corruption.toException();
-    }
-    Path newest = directory.resolve(SegmentHeader.fileName(lastSegment));
+  private static DirectorySummary summarize(IdentitySlot slot, Listing log, Instant lastWrite) {
     return new DirectorySummary(
         slot.identity(),
         log.configurations.getLast().configuration(),
@@ -122,7 +120,7 @@ public record DirectorySummary(
         log.last.term(),
         log.hardState,
         log.snapshot,
-        Files.getLastModifiedTime(newest).toInstant());
+        lastWrite);
   }
 
   /**

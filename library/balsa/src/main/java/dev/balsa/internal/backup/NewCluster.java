@@ -27,7 +27,6 @@ import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.node.driver.SnapshotContent;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -83,11 +82,6 @@ public final class NewCluster {
     private List<Bytes> commands() {
       return Stream.concat(salvage.machineCommands().stream(), Stream.of(restoreCommand(request)))
           .toList();
-    }
-
-    private void writeSnapshot(OutputStream out) throws IOException {
-      salvage.machines().writeTo(out);
-      salvage.store().snapshot().writeTo(out);
     }
   }
 
@@ -149,7 +143,7 @@ public final class NewCluster {
       case Salvaged salvaged ->
           target.beginWith(
               salvaged.directory(),
-              SnapshotContent.of(salvaged::writeSnapshot)::writeTo,
+              SnapshotContent.of(salvaged.salvage().store().snapshot())::writeTo,
               salvaged.salvage().store().files(),
               salvaged.stateHash(),
               salvaged.commands());

@@ -4,13 +4,18 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.internal.machine.CombinedMachine;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.SkippedRequests;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreSalvage;
+import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.backup.ImportDirectory;
+import dev.balsa.log.backup.LogBackup;
 import dev.balsa.log.backup.ReadableLog;
 import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.FileFormats;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.files.CorruptFileException;
@@ -21,6 +26,7 @@ import dev.balsa.node.Build;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.driver.SnapshotContent;
+import dev.balsa.node.sessions.SessionCommand;
 import dev.balsa.node.sessions.Sessions;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -34,22 +40,22 @@ import org.jspecify.annotations.Nullable;
  * What can be read of a damaged data directory or backup: the state after {@link #appliedIndex},
  * without the keys in {@link #losses}.
  *
- * @param store the readable part of the store
- * @param machines the snapshot of the application's state machines, which precedes the store's
- * @param machineCommands the commands for those state machines that follow their snapshot
+ * @param store the readable part of the store; its snapshot includes the application's state
+ *     machines
+ * @param staleRanges the keys that entries after {@code appliedIndex} may have written or deleted.
+ *     Includes {@link KeyRange#ALL} if some of those entries cannot be read
+ * @param machineCommands the commands for the state machines that follow their snapshot
  * @param appliedIndex the last entry that the state includes
- * @param lastIndex the last entry that is known to have existed
  * @param logProblem why entries after {@code appliedIndex} are or may be missing, or null if the
- *     state includes the entire log. Their keys have earlier values
+ *     state includes the entire log
  * @param voterAddresses the peer addresses of the former voters, if they are known
  */
 public record Salvage(
     StoreBuilder.Built store,
     StoreSalvage.Losses losses,
-    FrozenState machines,
+    List<KeyRange> staleRanges,
     List<Bytes> machineCommands,
     long appliedIndex,
-    long lastIndex,
     @Nullable String logProblem,
     List<String> voterAddresses) {
 
@@ -59,7 +65,8 @@ public record Salvage(
    * @param target receives the tables of the new store
    * @throws dev.balsa.log.CorruptLogException if the snapshot that the log needs is corrupt
    * @throws IllegalArgumentException if the directory has no data
-   * @throws IOException if the log or the snapshot cannot be read, or the files change
+   * @throws IOException if the log or the snapshot cannot be read, a table cannot be opened, or the
+   *     files change
    */
   public static Salvage read(Path source, ImportDirectory target, TableSettings settings)
       throws IOException {
@@ -67,10 +74,17 @@ public record Salvage(
     DataDirectory.requireFinished(source);
     FileFormats.check(source, highestLevel);
     ReadableLog log = new ReadableLog(FileDisk.at(source));
+    // Throws if a table exists but cannot be opened. Missing permissions are not lost data.
+    LogScanner.of(source).verifyFiles(log.files(), /* readsContents= */ false);
     try (StateDirectory files = new StateDirectory(FileDisk.at(source))) {
       Replay replay = new Replay(files.open(log.files()), settings, log.start().index());
       log.readSnapshot(content -> SnapshotContent.restore(content, replay.sessions));
       boolean hasGap = log.readEntries(replay::accept);
+      String recorded = LogBackup.recorded(source, "lastIndex");
+      if (recorded.matches("[0-9]{1,18}")) {
+        // A backup records where its log ends, and may have copied a later write in part.
+        hasGap = replay.readIndex < Long.parseLong(recorded) || (hasGap && !log.isIntact());
+      }
       if (replay.appliedIndex == 0) {
         throw new IllegalArgumentException(
             source + " has neither an intact snapshot nor the first entry of a log");
@@ -82,20 +96,26 @@ public record Salvage(
       if (!LogScanner.of(source).files().equals(log.files())) {
         throw new IOException("the files in " + source + " have changed; stop its member first");
       }
-      long lastIndex = Math.max(log.lastIndex(), ReadableLog.recordedLastIndex(source));
-      String problem = replay.problem;
-      if (problem == null && (hasGap || replay.appliedIndex < lastIndex)) {
-        problem = "the log is corrupt or incomplete";
+      StoreBuilder.Built built = builder.build();
+      if (replay.problem != null || hasGap) {
+        log.readEntriesAfter(replay.appliedIndex, replay::skip);
       }
+      FrozenState snapshot =
+          out -> {
+            replay.machines.writeTo(out);
+            built.snapshot().writeTo(out);
+          };
+      String voters = LogBackup.recorded(source, "voters");
       return new Salvage(
-          builder.build(),
+          new StoreBuilder.Built(built.view(), snapshot, built.files()),
           losses,
-          replay.machines,
+          replay.skipped.staleRanges(replay.store.view(), built.view(), hasGap),
           replay.machineCommands,
           replay.appliedIndex,
-          Math.max(lastIndex, replay.appliedIndex),
-          problem,
-          log.voterAddresses(source, highestLevel));
+          replay.problem == null && hasGap ? "the log is corrupt or incomplete" : replay.problem,
+          voters.isEmpty()
+              ? DirectorySummary.voterAddresses(source, source, highestLevel)
+              : voters.lines().toList());
     }
   }
 
@@ -108,19 +128,23 @@ public record Salvage(
     final Store store = new Store();
     final Sessions sessions = new Sessions(this);
     final List<Bytes> machineCommands = new ArrayList<>();
+    final SkippedRequests skipped = new SkippedRequests();
     final StateFiles files;
     final TableSettings settings;
     FrozenState machines = out -> {};
     long appliedIndex;
+    long readIndex;
     @Nullable String problem;
 
     Replay(StateFiles files, TableSettings settings, long snapshotIndex) {
       this.files = files;
       this.settings = settings;
       this.appliedIndex = snapshotIndex;
+      this.readIndex = snapshotIndex;
     }
 
     void accept(Entry entry) {
+      readIndex = entry.index();
       if (problem != null) {
         return;
       }
@@ -133,6 +157,16 @@ public record Salvage(
         appliedIndex = entry.index();
       } catch (CorruptFileException unreadable) {
         problem = unreadable.getMessage();
+      }
+    }
+
+    void skip(Entry entry) {
+      Bytes command =
+          entry.kind() == EntryKind.COMMAND ? SessionCommand.innerCommand(entry.payload()) : null;
+      if (command != null
+          && CombinedMachine.isForStore(command)
+          && store.rejection(command) == null) {
+        skipped.add(Commands.decode(command).request());
       }
     }
 

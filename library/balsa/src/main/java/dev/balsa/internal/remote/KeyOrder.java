@@ -1,17 +1,8 @@
 package dev.balsa.internal.remote;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.requests.AddRequest;
-import dev.balsa.kv.requests.Compare;
-import dev.balsa.kv.requests.ControlRequest;
-import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
-import dev.balsa.kv.requests.PutRequest;
-import dev.balsa.kv.requests.PutSequentialRequest;
-import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
-import dev.balsa.kv.requests.TakeRequest;
-import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.Response;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,7 +30,7 @@ final class KeyOrder {
   }
 
   CompletableFuture<Response> run(Request request, Supplier<CompletableFuture<Response>> write) {
-    List<KeyRange> ranges = ranges(request).filter(range -> !range.isEmpty()).toList();
+    List<KeyRange> ranges = KeyRange.accessedBy(request).filter(range -> !range.isEmpty()).toList();
     CompletableFuture<?>[] earlier =
         ranges.stream().flatMap(this::pending).toArray(CompletableFuture<?>[]::new);
     CompletableFuture<Response> result = new CompletableFuture<>();
@@ -71,24 +62,5 @@ final class KeyOrder {
             .filter(other ->
                 other.getKey().contains(range.from()) || range.contains(other.getKey().from()))
             .map(Map.Entry::getValue));
-  }
-
-  private static Stream<KeyRange> ranges(Request request) {
-    return switch (request) {
-      case PutRequest put -> Stream.of(KeyRange.of(put.key(), Bytes.EMPTY));
-      case AddRequest add -> Stream.of(KeyRange.of(add.key(), Bytes.EMPTY));
-      case DeleteRangeRequest delete -> Stream.of(delete.keys());
-      case RangeRequest range -> Stream.of(range.keys());
-      case PutSequentialRequest put -> Stream.of(PutSequentialRequest.numbered(put.prefix()));
-      case TakeRequest take ->
-          Stream.of(take.prefix(), take.markerPrefix())
-              .map(prefix -> RangeRequest.prefix(prefix).keys());
-      case TxnRequest txn ->
-          Stream.concat(
-              txn.compare().stream().map(Compare::keys),
-              Stream.concat(txn.success().stream(), txn.failure().stream())
-                  .flatMap(KeyOrder::ranges));
-      case ControlRequest control -> Stream.empty();
-    };
   }
 }
