@@ -82,8 +82,7 @@ public final class Contestant {
       return new Turn(
           measured.count(),
           measured.seconds(),
-          measured.micros(50),
-          measured.micros(99),
+          Turn.encode(measured.latencies()),
           measured.cpuSeconds(),
           compilerSeconds,
           (double) (snapshots() - snapshotsBefore) / MEMBERS);

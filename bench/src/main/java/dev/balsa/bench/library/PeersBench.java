@@ -106,7 +106,12 @@ public final class PeersBench extends Benchmark {
       for (int round = 1; round <= rounds; round++) {
         progress("%d outstanding: round %d of %d".formatted(level, round, rounds));
         for (ContestantProcess jvm : jvms) {
-          table.add(jvm.library(), level, jvm.takeTurn(level));
+          Turn turn = jvm.takeTurn(level);
+          table.add(jvm.library(), level, turn);
+          progress(
+              "  %s: p99 %.0f µs, %.1f snapshots"
+                  .formatted(
+                      jvm.library().title(), Turn.micros(List.of(turn), 99), turn.snapshots()));
         }
       }
     }

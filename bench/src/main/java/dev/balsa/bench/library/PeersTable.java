@@ -14,8 +14,8 @@ import java.util.function.ToDoubleFunction;
 /** Computes the results of {@code bin/bench peers} from the turns that count. */
 final class PeersTable {
   /**
-   * Throughput and CPU time are totals, because a median would omit what happens in only some
-   * turns, such as snapshots. Latencies are the medians of the turns.
+   * Each covers all writes, because a median of the turns would omit what happens in only some of
+   * them, such as snapshots.
    */
   private enum Metric {
     THROUGHPUT("writesPerSecond", "writes/s", "", 0),
@@ -41,8 +41,8 @@ final class PeersTable {
       double writes = sum(warm, Turn::writes);
       return switch (this) {
         case THROUGHPUT -> writes / sum(warm, Turn::seconds);
-        case P50 -> samples(warm, Turn::p50Micros).median();
-        case P99 -> samples(warm, Turn::p99Micros).median();
+        case P50 -> Turn.micros(warm, 50);
+        case P99 -> Turn.micros(warm, 99);
         case CPU -> 1e6 * sum(warm, turn -> turn.cpuSeconds() - turn.compilerSeconds()) / writes;
       };
     }

@@ -6,13 +6,17 @@ import static dev.balsa.bench.library.PeerLibrary.JRAFT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.bench.framework.ResultTable;
+import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
 class PeersTableTest {
   private final PeersTable table = new PeersTable();
 
   private static Turn turn(long writes, double cpuSeconds, double compilerSeconds) {
-    return new Turn(writes, 1, 1e6 / writes, 2e6 / writes, cpuSeconds, compilerSeconds, 1);
+    Histogram nanos = new Histogram(3);
+    nanos.recordValueWithCount(1_000_000 / writes, writes * 9 / 10);
+    nanos.recordValueWithCount(2_000_000 / writes, writes / 10);
+    return new Turn(writes, 1, Turn.encode(nanos), cpuSeconds, compilerSeconds, 1);
   }
 
   @Test
@@ -23,7 +27,7 @@ class PeersTableTest {
     table.add(BALSA, 1, turn(4000, 2.2, 0));
     assertThat(ResultTable.json(table.results()))
         .contains(
-            "\"writesPerSecond\":2000,\"p50Micros\":1000,\"p99Micros\":2000,",
+            "\"writesPerSecond\":2000,\"p50Micros\":0.25,\"p99Micros\":2,",
             "\"cpuMicrosPerOperation\":1000,",
             "\"writesPerSecondMin\":1000,\"writesPerSecondMax\":4000,",
             "\"snapshots\":3,\"compilerPercent\":5,\"turnsCounted\":3,\"turns\":4}");
