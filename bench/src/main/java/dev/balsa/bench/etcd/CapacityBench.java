@@ -1,6 +1,8 @@
 package dev.balsa.bench.etcd;
 
 import dev.balsa.bench.framework.Benchmark;
+import dev.balsa.bench.framework.Connections;
+import dev.balsa.bench.framework.KvRequests;
 import dev.balsa.bench.framework.LoadGenerator;
 import dev.balsa.bench.framework.ProcessUsage;
 import dev.balsa.bench.framework.Row;

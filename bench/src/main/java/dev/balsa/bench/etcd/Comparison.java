@@ -4,61 +4,73 @@ import dev.balsa.bench.framework.BarChart;
 import dev.balsa.bench.framework.Row;
 import dev.balsa.bench.framework.Samples;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
-/** The results of both servers in all rounds. */
+/** The results of all servers in all rounds, relative to one of the servers. */
 final class Comparison {
-  enum Server {
-    ETCD,
-    BALSA
+  private record Key(String part, Metric metric, String server) {}
+
+  private final Map<Key, Samples> results = new LinkedHashMap<>();
+  private final String baseline;
+
+  Comparison(String baseline) {
+    this.baseline = baseline;
   }
 
-  private record Results(Samples etcd, Samples balsa) {}
-
-  private final Map<Metric, Results> results = new TreeMap<>(Metric.ORDER);
-
-  void add(Server server, int round, Metric metric, double value) {
-    Results both = results.computeIfAbsent(metric, _ -> new Results(new Samples(), new Samples()));
-    (server == Server.ETCD ? both.etcd : both.balsa).add(round, value);
-  }
-
-  /**
-   * Adds a panel with the medians of the given metrics, unless they were not measured.
-   *
-   * @param metrics that share a unit and a direction
-   */
-  void draw(BarChart chart, String heading, List<Metric> metrics) {
-    if (results.keySet().containsAll(metrics)) {
-      String direction = metrics.getFirst().higherIsBetter() ? "higher" : "lower";
-      BarChart.Panel panel = chart.panel(heading, direction + " is better");
-      results.forEach((metric, both) -> {
-        if (metrics.contains(metric)) {
-          panel.bar(metric.title(), "Balsa", both.balsa.median());
-          panel.bar(metric.title(), "etcd", both.etcd.median());
-        }
-      });
-    }
+  void add(String part, Metric metric, String server, int round, double value) {
+    results.computeIfAbsent(new Key(part, metric, server), _ -> new Samples()).add(round, value);
   }
 
   /** Returns the medians of each metric, and the spread of the ratios within a round. */
   List<Row> rows() {
     List<Row> rows = new ArrayList<>();
-    results.forEach((metric, both) -> {
-      Samples ratios = both.balsa.dividedBy(both.etcd);
+    for (Key key : compared()) {
+      Samples ratios = samples(key).dividedBy(baselineOf(key));
+      Metric metric =
+          baseline.equals(Programs.ETCD) ? key.metric : key.metric.withTarget(Metric.NO_TARGET);
       rows.add(
           new Row()
-              .add("name", "", metric.name())
-              .add("title", "metric", metric.title())
-              .add("etcd", "etcd", both.etcd.median(), 0)
-              .add("balsa", "Balsa", both.balsa.median(), 0)
+              .add("part", "part", key.part)
+              .add("metric", "metric", metric.title())
+              .add("server", "server", key.server)
+              .add("value", "result", samples(key).median(), 0)
+              .add("baseline", baseline, baselineOf(key).median(), 0)
               .add("ratio", "ratio", ratios.median(), 2)
               .add("min", "min", ratios.min(), 2)
               .add("max", "max", ratios.max(), 2)
               .add("target", "target", metric.target(), 2)
               .add("verdict", "verdict", metric.verdict(ratios.median())));
-    });
+    }
     return rows;
+  }
+
+  /** Draws the median ratios, in a panel for each part and direction. */
+  void draw(BarChart chart) {
+    Map<String, BarChart.Panel> panels = new HashMap<>();
+    for (Key key : compared()) {
+      String unit = "ratio, " + (key.metric.higherIsBetter() ? "higher" : "lower") + " is better";
+      BarChart.Panel panel =
+          panels.computeIfAbsent(key.part + unit, _ -> chart.panel(key.part, unit));
+      panel.reference(baseline, 1);
+      panel.bar(key.metric.title(), key.server, samples(key).dividedBy(baselineOf(key)).median());
+    }
+  }
+
+  /** Returns the results of the other servers, or those of the baseline if it ran alone. */
+  private List<Key> compared() {
+    List<Key> others =
+        results.keySet().stream().filter(key -> !key.server.equals(baseline)).toList();
+    return others.isEmpty() ? List.copyOf(results.keySet()) : others;
+  }
+
+  private Samples baselineOf(Key key) {
+    return samples(new Key(key.part, key.metric, baseline));
+  }
+
+  private Samples samples(Key key) {
+    return results.getOrDefault(key, new Samples());
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.bench.etcd;
 
+import dev.balsa.bench.framework.KvRequests;
 import dev.balsa.etcd.client.AsyncStream;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;

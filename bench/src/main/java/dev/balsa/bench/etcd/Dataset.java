@@ -1,6 +1,7 @@
 package dev.balsa.bench.etcd;
 
 import com.google.protobuf.ByteString;
+import dev.balsa.bench.framework.KvRequests;
 import dev.balsa.bench.framework.LoadGenerator;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;

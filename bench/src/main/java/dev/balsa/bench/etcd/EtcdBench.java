@@ -1,20 +1,33 @@
 package dev.balsa.bench.etcd;
 
-import dev.balsa.bench.etcd.Comparison.Server;
+import static dev.balsa.bench.etcd.Metric.cost;
+import static dev.balsa.bench.etcd.Metric.rate;
+
+import dev.balsa.bench.etcd.Programs.Server;
+import dev.balsa.bench.far.Environment;
+import dev.balsa.bench.framework.BarChart;
 import dev.balsa.bench.framework.Benchmark;
+import dev.balsa.bench.framework.ChartOption;
+import dev.balsa.bench.framework.Connections;
+import dev.balsa.bench.framework.KvRequests;
 import dev.balsa.bench.framework.Measurement;
 import dev.balsa.bench.framework.ProcessUsage;
-import dev.balsa.bench.framework.Samples;
 import dev.balsa.core.Check;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.MemberCommand;
+import dev.balsa.faults.PortBlock;
 import dev.balsa.faults.run.Fault;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.ObjDoubleConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,65 +37,91 @@ import picocli.CommandLine.Option;
     name = "etcd",
     sortOptions = false,
     description = {
-      "Compares 'balsa etcd' with etcd: requests, watches, failover and restart.",
-      "Runs each server in turn as separate processes, with every write synced to disk."
-          + " Three rounds take 15 minutes and require 12 GB of memory. Use an otherwise idle"
-          + " machine."
+      "Compares Balsa's release with etcd, under Kubernetes' load and others.",
+      "Each server has three members that sync every write. The servers take turns, in an order"
+          + " that is reversed in every round. Takes about six minutes. Use an otherwise idle Linux"
+          + " machine. The parts are:",
+      "  KUBERNETES  32 writers update 10,000 objects of 3 KiB; 3 watches, 1 lister",
+      "  ZONES       the same at a fixed rate, with a 2 ms round trip between members",
+      "  SMALL       64 clients put and read values of 256 bytes",
+      "  COLD        the puts in the first 8 seconds of a new cluster",
+      "  RESTART     the time from the start of a killed follower to a read",
+      "  FAILOVER    the stall of writes after a fault of the leader",
+      "  CHECK_PERF  'etcdctl check perf --load m' on a new cluster"
     })
 public final class EtcdBench extends Benchmark {
   private static final int MEMBERS = 3;
-  private static final int FAILOVERS = 3;
+  private static final int CLIENTS = 64;
+  private static final int ZONE_ROUND_TRIP_MILLIS = 2;
+  private static final Duration COLD_DURATION = Duration.ofSeconds(8);
 
   private enum Part {
-    CALLS,
+    KUBERNETES,
+    ZONES,
+    SMALL,
+    COLD,
+    RESTART,
     FAILOVER,
-    RESTART
+    CHECK_PERF
+  }
+
+  /** Measures one server once. */
+  @FunctionalInterface
+  private interface Turn {
+    void take(ObjDoubleConsumer<Metric> results) throws IOException, InterruptedException;
   }
 
   @Mixin private final Programs programs = new Programs();
 
   @Option(
+      names = "--without-etcd",
+      description = "Run only Balsa, and compare with the first --balsa instead of etcd.")
+  private boolean withoutEtcd;
+
+  @Option(
       names = "--parts",
       paramLabel = "PART",
       split = ",",
-      defaultValue = "CALLS,FAILOVER,RESTART",
+      defaultValue = "KUBERNETES,ZONES,SMALL,COLD,RESTART",
       description = "Measurements to run (default: ${DEFAULT-VALUE}).")
   private List<Part> parts = List.of();
-
-  @Option(
-      names = "--faults",
-      paramLabel = "FAULTS",
-      description =
-          "Comma-separated faults to inject into the leader in the FAILOVER measurement: "
-              + Fault.NAMES
-              + " (default: ${DEFAULT-VALUE}).")
-  private String faultNames = "kill-leader";
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
       description = "Number of rounds (default: ${DEFAULT-VALUE}).")
-  private int rounds = 3;
+  private int rounds = 2;
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
-      description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE}).")
-  private int seconds = 4;
+      description = "Duration of each warm measurement in seconds (default: ${DEFAULT-VALUE}).")
+  private int seconds = 6;
 
   @Option(
       names = "--warm-up",
       paramLabel = "N",
-      description = "Warm-up time in seconds for each new cluster (default: ${DEFAULT-VALUE}).")
+      description =
+          "Warm-up time of each cluster in seconds (default: ${DEFAULT-VALUE}). etcd has no code to"
+              + " compile, and gets a fifth of it.")
   private int warmUpSeconds = 30;
 
   @Option(
-      names = "--keys",
+      names = "--rate",
       paramLabel = "N",
-      description = "Number of keys for the restart measurement (default: ${DEFAULT-VALUE}).")
-  private int keys = 1_000_000;
+      description = "Updates per second in ZONES (default: ${DEFAULT-VALUE}).")
+  private int zoneRate = 300;
 
-  private final Comparison comparison = new Comparison();
+  @Option(
+      names = "--faults",
+      paramLabel = "FAULTS",
+      description =
+          "Comma-separated faults to inject into the leader in FAILOVER: "
+              + Fault.NAMES
+              + " (default: ${DEFAULT-VALUE}).")
+  private String faultNames = "kill-leader";
+
+  @Mixin private final ChartOption chartOption = new ChartOption();
 
   /** Defaults to the working directory, because the temporary one may be in memory. */
   public EtcdBench() {
@@ -92,134 +131,236 @@ public final class EtcdBench extends Benchmark {
   @Override
   protected boolean run(Path directory) throws IOException, InterruptedException {
     Check.range("--rounds", rounds, 1, 100);
-    Check.range("--seconds", seconds, 1, 30);
-    Check.range("--warm-up", warmUpSeconds, 1, 120);
-    Check.range("--keys", keys, 1, 1_000_000);
-    Connections.useOneThread();
+    Check.range("--seconds", seconds, 1, 600);
+    Check.range("--warm-up", warmUpSeconds, 0, 600);
+    Check.range("--rate", zoneRate, 1, 100_000);
     List<Fault> faults = Fault.parse(faultNames, MEMBERS);
-    List<Server> servers = List.of(Server.values());
-    Path data = directory.resolve("cluster");
-    for (int round = 1; round <= rounds; round++) {
-      for (Part part : parts) {
-        for (Server server : round % 2 == 1 ? servers : servers.reversed()) {
-          progress("round %d of %d: %s of %s".formatted(round, rounds, part, server));
-          MemberCommand command = programs.command(server);
-          switch (part) {
-            case CALLS -> addResults(server, round, calls(command, data));
-            case RESTART -> addResults(server, round, restart(server, data));
-            case FAILOVER -> {
-              for (Fault fault : faults) {
-                if (server == Server.BALSA || Failover.SUPPORTED_BY_ETCD.contains(fault)) {
-                  addResults(server, round, failover(command, data, fault));
-                } else {
-                  progress("  skipped " + fault + ", which works only with Balsa");
-                }
-              }
-            }
+    Connections.useOneThread();
+    List<Server> servers = programs.servers(!withoutEtcd);
+    Comparison comparison = new Comparison(servers.getFirst().name());
+    for (Part part : parts) {
+      Path data = directory.resolve("clusters");
+      try (Clusters clusters = new Clusters(part, data)) {
+        for (Server server : servers) {
+          clusters.prepare(server, faults);
+        }
+        for (int round = 1; round <= rounds; round++) {
+          for (Server server : round % 2 == 1 ? servers : servers.reversed()) {
+            clusters.measure(server, round, comparison);
           }
         }
       }
+      delete(data);
     }
     print(comparison.rows());
+    BarChart chart =
+        new BarChart(
+            "Balsa compared with " + servers.getFirst().name(),
+            "Three members on one machine with %d processors, syncing every write."
+                .formatted(Runtime.getRuntime().availableProcessors()));
+    comparison.draw(chart);
+    chartOption.write(chart);
     return true;
   }
 
-  private void addResults(Server server, int round, Map<Metric, Double> results)
-      throws IOException {
-    for (Metric metric : results.keySet().stream().sorted(Metric.ORDER).toList()) {
-      double value = results.getOrDefault(metric, Double.NaN);
-      if (Double.isNaN(value) || value == 0) {
-        throw new IOException(
-            "no result for '" + metric.title() + "'; increase --seconds, and run on Linux");
-      }
-      comparison.add(server, round, metric, value);
-      progress(metric.describe(value));
-    }
-  }
+  /** A cluster of each server for one part. All of them keep running, but only one has a load. */
+  private final class Clusters implements AutoCloseable {
+    private final Part part;
+    private final Path directory;
+    private final PortBlock ports = PortBlock.claim();
+    private final Environment zones = Environment.withRoundTrip(ZONE_ROUND_TRIP_MILLIS);
+    private final List<LocalCluster> running = new ArrayList<>();
+    private final Map<Server, Turn> turns = new HashMap<>();
 
-  private void warmUp(LocalCluster cluster) throws IOException, InterruptedException {
-    // Six loads, each of which takes one and a half times this duration.
-    Duration duration = Duration.ofSeconds(warmUpSeconds).dividedBy(9);
-    KvLoad.fill(cluster, KvLoad.KEYS);
-    WatchLoad.measure(cluster, 1, duration);
-    KvLoad.measure(cluster, 64, KvLoad.get(true), duration);
-    for (int clients : List.of(256, 64, 4, 16)) {
-      KvLoad.measure(cluster, clients, KvLoad.mixed(50), duration);
+    Clusters(Part part, Path directory) throws IOException {
+      this.part = part;
+      this.directory = directory;
     }
-  }
 
-  private Map<Metric, Double> calls(MemberCommand command, Path data)
-      throws IOException, InterruptedException {
-    try (LocalCluster cluster = LocalCluster.start(MEMBERS, command, data)) {
-      warmUp(cluster);
-      Duration duration = Duration.ofSeconds(seconds);
-      KvLoad.Request put = KvLoad.put(KvLoad.VALUE);
-      Map<Metric, Double> results = new LinkedHashMap<>();
-      results.put(Metric.S8, KvLoad.measure(cluster, 64, KvLoad.get(true), duration).perSecond());
-      Measurement reads = KvLoad.measure(cluster, 64, KvLoad.get(false), duration);
-      results.put(Metric.S7, reads.perSecond());
-      results.put(Metric.S10, reads.cpuMicros());
-      results.put(Metric.S9, KvLoad.measure(cluster, 64, KvLoad.mixed(95), duration).perSecond());
-      results.put(Metric.S4, KvLoad.measure(cluster, 1, put, duration).micros(50));
-      Measurement puts = KvLoad.measure(cluster, 64, put, duration);
-      results.put(Metric.S1, puts.perSecond());
-      results.put(Metric.S5, puts.micros(99));
-      results.put(Metric.S6, puts.cpuMicros());
-      results.put(Metric.S2, KvLoad.measure(cluster, 256, put, duration).perSecond());
-      results.put(Metric.S14, WatchLoad.measure(cluster, 16, duration).perSecond());
-      results.put(Metric.S15, WatchLoad.measure(cluster, 1, duration).micros(99));
-      KvLoad.Request largePut = KvLoad.put(KvRequests.value(1024));
-      results.put(Metric.S3, KvLoad.measure(cluster, 64, largePut, duration).perSecond());
-      return results;
-    } finally {
-      delete(data);
+    void prepare(Server server, List<Fault> faults) throws IOException, InterruptedException {
+      progress(part + ": preparing " + server.name());
+      Path data = Files.createDirectories(directory.resolve("server" + turns.size()));
+      Duration warmUp = Duration.ofSeconds(warmUpSeconds).dividedBy(server.isEtcd() ? 5 : 1);
+      MemberCommand command = server.command();
+      boolean cutsLinks =
+          !server.isEtcd() && faults.stream().anyMatch(Failover.REQUIRE_PROXIES::contains);
+      Turn turn =
+          switch (part) {
+            case KUBERNETES -> kubernetes(start(command, data), warmUp);
+            case ZONES ->
+                zones(start(LocalCluster.of(zones.members(MEMBERS, ports, data), command)), warmUp);
+            case SMALL -> small(start(command, data), warmUp);
+            case COLD -> cold(command, data, warmUp);
+            case RESTART -> restart(start(command, data));
+            case FAILOVER ->
+                failover(
+                    cutsLinks
+                        ? start(LocalCluster.createWithProxies(MEMBERS, command, data))
+                        : start(command, data),
+                    server,
+                    faults);
+            case CHECK_PERF -> checkPerf(command, data);
+          };
+      turns.put(server, turn);
     }
-  }
 
-  private static Map<Metric, Double> failover(MemberCommand command, Path data, Fault fault)
-      throws IOException, InterruptedException {
-    try (LocalCluster cluster =
-        Failover.REQUIRE_PROXIES.contains(fault)
-            ? LocalCluster.createWithProxies(MEMBERS, command, data)
-            : LocalCluster.create(MEMBERS, command, data)) {
+    private LocalCluster start(MemberCommand command, Path data) throws IOException {
+      return start(LocalCluster.create(MEMBERS, command, data));
+    }
+
+    private LocalCluster start(LocalCluster cluster) throws IOException {
+      running.add(cluster);
       cluster.startAll();
-      Samples clusterMillis = new Samples();
-      Samples clientMillis = new Samples();
-      for (int i = 0; i < FAILOVERS; i++) {
-        Stalls stalls = Failover.measure(cluster, fault);
-        clusterMillis.add(i, stalls.clusterMillis());
-        clientMillis.add(i, stalls.clientMillis());
+      progress("  process IDs: " + KvLoad.processes(cluster));
+      return cluster;
+    }
+
+    void measure(Server server, int round, Comparison comparison)
+        throws IOException, InterruptedException {
+      progress("%s: round %d of %d, %s".formatted(part, round, rounds, server.name()));
+      Objects.requireNonNull(turns.get(server))
+          .take((metric, value) -> {
+            comparison.add(part.name(), metric, server.name(), round, value);
+            progress(String.format(Locale.ROOT, "  %,10.0f  %s", value, metric.title()));
+          });
+    }
+
+    @Override
+    public void close() throws IOException {
+      try (ports;
+          zones) {
+        running.forEach(LocalCluster::close);
       }
-      return Map.of(
-          Metric.clusterStall(fault),
-          clusterMillis.median(),
-          Metric.clientStall(fault),
-          clientMillis.median());
-    } finally {
-      delete(data);
     }
   }
 
-  private Map<Metric, Double> restart(Server server, Path data)
+  private Turn kubernetes(LocalCluster cluster, Duration warmUp)
       throws IOException, InterruptedException {
-    MemberCommand command = programs.command(server);
-    try (LocalCluster cluster = LocalCluster.start(1, command, data);
-        Connections connections = new Connections(cluster)) {
-      KvLoad.fill(cluster, keys);
-      double peak = ProcessUsage.peakMebibytes(cluster.process(1).process().toHandle());
-      cluster.kill(1);
-      long start = System.nanoTime();
-      cluster.start(1);
-      cluster.awaitLeader();
-      double millis = (System.nanoTime() - start) / 1e6;
-      long found = KvRequests.count(connections.open(1), "1");
-      if (found != keys) {
-        throw new IOException(
-            "the member has " + found + " of " + keys + " keys after its restart");
-      }
-      return Map.of(Metric.S12, millis, Metric.S13, peak);
-    } finally {
-      delete(data);
+    KubernetesLoad load = new KubernetesLoad(cluster);
+    load.closedLoop(warmUp);
+    return results -> {
+      Measurement updates = load.closedLoop(Duration.ofSeconds(seconds));
+      results.accept(rate("updates/s").withTarget(1.2), updates.perSecond());
+      results.accept(cost("p50, µs"), updates.micros(50));
+      results.accept(cost("p99, µs").withTarget(1), updates.micros(99));
+      results.accept(cost("CPU per update, µs").withTarget(1), updates.cpuMicros());
+      memory(cluster, results);
+    };
+  }
+
+  private Turn zones(LocalCluster cluster, Duration warmUp)
+      throws IOException, InterruptedException {
+    KubernetesLoad load = new KubernetesLoad(cluster);
+    // The fixed rate alone would take minutes to make the JVMs compile.
+    load.closedLoop(warmUp.multipliedBy(3).dividedBy(4));
+    load.openLoop(zoneRate, warmUp.dividedBy(4));
+    return results -> {
+      Measurement updates = load.openLoop(zoneRate, Duration.ofSeconds(seconds));
+      results.accept(rate("updates/s"), updates.perSecond());
+      results.accept(cost("p50, µs").withTarget(0.7), updates.micros(50));
+      results.accept(cost("p99, µs"), updates.micros(99));
+      results.accept(cost("CPU per update, µs"), updates.cpuMicros());
+      memory(cluster, results);
+    };
+  }
+
+  private Turn small(LocalCluster cluster, Duration warmUp)
+      throws IOException, InterruptedException {
+    KvLoad.fill(cluster, KvLoad.KEYS);
+    for (int i = 0; i < 2; i++) {
+      putAndRead(cluster, warmUp.dividedBy(4), (_, _) -> {});
     }
+    return results -> {
+      putAndRead(cluster, Duration.ofSeconds(seconds), results);
+      memory(cluster, results);
+    };
+  }
+
+  private static void putAndRead(
+      LocalCluster cluster, Duration duration, ObjDoubleConsumer<Metric> results)
+      throws IOException, InterruptedException {
+    // Keeps the store small. Otherwise the faster server would hold more history.
+    KvRequests.compact(cluster.client(cluster.awaitLeader()));
+    for (String name : List.of("read", "put")) {
+      KvLoad.Request request = name.equals("put") ? KvLoad::put : KvLoad::get;
+      Measurement measured = KvLoad.measure(cluster, CLIENTS, request, KvLoad.RAMP_UP, duration);
+      results.accept(rate(name + "s/s").withTarget(2), measured.perSecond());
+      results.accept(cost(name + " p50, µs"), measured.micros(50));
+      results.accept(cost(name + " p99, µs").withTarget(0.8), measured.micros(99));
+      results.accept(cost("CPU per " + name + ", µs"), measured.cpuMicros());
+    }
+  }
+
+  /** Warms up only the load generator, on a member that is then discarded. */
+  private static Turn cold(MemberCommand command, Path data, Duration warmUp)
+      throws IOException, InterruptedException {
+    try (LocalCluster cluster = LocalCluster.start(1, command, data)) {
+      for (int clients : List.of(CLIENTS, 1)) {
+        KvLoad.measure(cluster, clients, KvLoad::put, Duration.ZERO, warmUp.dividedBy(6));
+      }
+    }
+    delete(data);
+    return results -> {
+      for (int clients : List.of(1, CLIENTS)) {
+        try (LocalCluster cluster = LocalCluster.start(MEMBERS, command, data)) {
+          results.accept(
+              rate("puts/s, " + clients + " in flight").withTarget(clients == 1 ? 0.5 : 1),
+              KvLoad.measure(cluster, clients, KvLoad::put, Duration.ZERO, COLD_DURATION)
+                  .perSecond());
+        }
+        delete(data);
+      }
+    };
+  }
+
+  private static Turn restart(LocalCluster cluster) throws IOException, InterruptedException {
+    KvLoad.fill(cluster, KvLoad.KEYS);
+    return results -> {
+      long follower = cluster.awaitLeader() % MEMBERS + 1;
+      cluster.kill(follower);
+      long start = System.nanoTime();
+      cluster.start(follower);
+      cluster.await(
+          "the follower serves a linearizable read",
+          () -> KvRequests.count(cluster.client(follower), KvLoad.key(0)) == 1);
+      results.accept(cost("start to a read, ms"), (System.nanoTime() - start) / 1e6);
+    };
+  }
+
+  private static Turn failover(LocalCluster cluster, Server server, List<Fault> faults) {
+    return results -> {
+      for (Fault fault : faults) {
+        if (!server.isEtcd() || Failover.SUPPORTED_BY_ETCD.contains(fault)) {
+          Stalls stalls = Failover.measure(cluster, fault);
+          results.accept(cost(fault + ": ms without any put"), stalls.clusterMillis());
+          results.accept(cost(fault + ": ms until all clients write"), stalls.clientMillis());
+        }
+      }
+    };
+  }
+
+  private Turn checkPerf(MemberCommand command, Path data) {
+    return results -> {
+      try (LocalCluster cluster = LocalCluster.start(MEMBERS, command, data)) {
+        PerfCheck check = PerfCheck.run(programs.etcdctl(), cluster);
+        results.accept(rate("checks passed of 4"), (double) check.passed());
+        results.accept(cost("standard deviation, µs"), check.deviationSeconds() * 1e6);
+        results.accept(cost("slowest request, µs"), check.slowestSeconds() * 1e6);
+      }
+      delete(data);
+    };
+  }
+
+  /** Reports the largest member. Only the peak includes mapped files, such as etcd's database. */
+  private static void memory(LocalCluster cluster, ObjDoubleConsumer<Metric> results)
+      throws IOException {
+    double peak = 0;
+    double anonymous = 0;
+    for (ProcessHandle process : KvLoad.processes(cluster)) {
+      peak = Math.max(peak, ProcessUsage.peakMebibytes(process));
+      anonymous = Math.max(anonymous, ProcessUsage.anonymousMebibytes(process));
+    }
+    results.accept(cost("peak memory of a member, MiB"), peak);
+    results.accept(cost("memory without mapped files, MiB"), anonymous);
   }
 }

@@ -1,6 +1,8 @@
 package dev.balsa.bench.etcd;
 
 import com.google.protobuf.ByteString;
+import dev.balsa.bench.framework.Connections;
+import dev.balsa.bench.framework.KvRequests;
 import dev.balsa.bench.framework.LoadGenerator;
 import dev.balsa.bench.framework.Measurement;
 import dev.balsa.etcd.client.EtcdClient;
@@ -21,6 +23,9 @@ import java.util.stream.Stream;
 final class KvLoad {
   static final int KEYS = 10_000;
   static final ByteString VALUE = KvRequests.value(256);
+
+  /** The time in which new connections open and the queues fill. */
+  static final Duration RAMP_UP = Duration.ofMillis(500);
 
   private static final int MAX_CONNECTIONS = 16;
   private static final List<ByteString> KEY_BYTES =
@@ -47,37 +52,27 @@ final class KvLoad {
     }
   }
 
-  static Request put(ByteString value) {
-    return client ->
-        client
-            .callAsync(
-                Rpc.PUT, PutRequest.newBuilder().setKey(randomKey()).setValue(value).build(), null)
-            .thenAccept(response -> check(response.getHeader().getRevision() > 1, response));
+  static CompletableFuture<?> put(EtcdClient client) {
+    return client
+        .callAsync(
+            Rpc.PUT, PutRequest.newBuilder().setKey(randomKey()).setValue(VALUE).build(), null)
+        .thenAccept(response -> check(response.getHeader().getRevision() > 1, response));
   }
 
-  static Request get(boolean serializable) {
-    return client ->
-        client
-            .callAsync(
-                Rpc.RANGE,
-                RangeRequest.newBuilder().setKey(randomKey()).setSerializable(serializable).build(),
-                null)
-            .thenAccept(response -> check(!response.getKvs(0).getValue().isEmpty(), response));
+  /** Sends a linearizable read. */
+  static CompletableFuture<?> get(EtcdClient client) {
+    return client
+        .callAsync(Rpc.RANGE, RangeRequest.newBuilder().setKey(randomKey()).build(), null)
+        .thenAccept(response -> check(!response.getKvs(0).getValue().isEmpty(), response));
   }
 
-  static Request mixed(int readPercent) {
-    Request get = get(false);
-    Request put = put(VALUE);
-    return client ->
-        (ThreadLocalRandom.current().nextInt(100) < readPercent ? get : put).send(client);
-  }
-
-  /** Measures the requests, after a warm-up of half the duration. Throws if one fails. */
-  static Measurement measure(LocalCluster cluster, int clients, Request request, Duration duration)
+  /** Measures the requests that follow the ramp-up. Throws if one fails. */
+  static Measurement measure(
+      LocalCluster cluster, int clients, Request request, Duration rampUp, Duration duration)
       throws IOException, InterruptedException {
     try (Connections connections = new Connections(cluster);
         LoadGenerator load = start(connections, cluster.awaitLeader(), clients, request)) {
-      Thread.sleep(duration.dividedBy(2));
+      Thread.sleep(rampUp);
       Measurement measured = load.measure(duration, processes(cluster));
       load.requireSuccess();
       return measured;

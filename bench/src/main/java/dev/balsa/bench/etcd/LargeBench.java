@@ -1,7 +1,7 @@
 package dev.balsa.bench.etcd;
 
-import dev.balsa.bench.etcd.Comparison.Server;
 import dev.balsa.bench.framework.Benchmark;
+import dev.balsa.bench.framework.Connections;
 import dev.balsa.bench.framework.LoadGenerator;
 import dev.balsa.bench.framework.Measurement;
 import dev.balsa.bench.framework.ProcessUsage;
@@ -152,13 +152,13 @@ public final class LargeBench extends Benchmark {
     int quarters = shape.valueBytes() >= LARGE_VALUE_BYTES ? 5 : 7;
     long storeMib = ((shape.totalBytes() + 512L * shape.keys()) * quarters / 4) >> 20;
     return switch (kind) {
-      case ETCD -> programs.command(Server.ETCD, List.of("--snapshot-count=10000"));
+      case ETCD -> programs.etcd(List.of("--snapshot-count=10000"));
       case IN_MEMORY ->
-          programs.command(
-              Server.BALSA,
+          programs.balsa(
+              0,
               List.of("--store-memory-bytes=" + (storeMib + 1) + "MiB"),
               "-Xmx" + (3 * storeMib + 1024) + "m");
-      case TABLES -> programs.command(Server.BALSA);
+      case TABLES -> programs.balsa(0, List.of());
     };
   }
 

@@ -1,11 +1,15 @@
 package dev.balsa.bench.far;
 
+import dev.balsa.faults.LocalMember;
+import dev.balsa.faults.PortBlock;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -22,7 +26,7 @@ import java.util.concurrent.locks.LockSupport;
  * <p>A proxy acknowledges bytes as soon as it reads them, so TCP's window and slow start have no
  * effect. A connection ends when either side closes it, after the bytes in flight have arrived.
  */
-final class Environment implements Closeable {
+public final class Environment implements Closeable {
   static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 
   /**
@@ -37,6 +41,28 @@ final class Environment implements Closeable {
   private final List<ServerSocket> listeners = new CopyOnWriteArrayList<>();
   private final LongAdder wireBytes = new LongAdder();
   private volatile Conditions conditions = Conditions.LOCAL;
+
+  Environment() {}
+
+  /** Returns an environment that only delays the network, by half the round trip each way. */
+  public static Environment withRoundTrip(int millis) {
+    Environment environment = new Environment();
+    environment.set(Conditions.network(millis, Conditions.UNLIMITED));
+    return environment;
+  }
+
+  /** Returns members that each advertise a new proxy, and have their files in the directory. */
+  public List<LocalMember> members(int size, PortBlock ports, Path directory) throws IOException {
+    List<LocalMember> members = new ArrayList<>();
+    for (int id = 1; id <= size; id++) {
+      int peer = ports.next();
+      int proxy = proxy(peer).getPort();
+      Path log = directory.resolve("m" + id + ".log");
+      members.add(
+          new LocalMember(id, peer, proxy, ports.next(), directory.resolve("m" + id), log, log));
+    }
+    return members;
+  }
 
   Conditions conditions() {
     return conditions;

@@ -1,8 +1,8 @@
 package dev.balsa.bench.far;
 
 import com.google.protobuf.ByteString;
-import dev.balsa.bench.etcd.Connections;
-import dev.balsa.bench.etcd.KvRequests;
+import dev.balsa.bench.framework.Connections;
+import dev.balsa.bench.framework.KvRequests;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.RangeRequest;
@@ -17,7 +17,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,14 +34,7 @@ final class ServerCluster implements Cluster {
   /** Starts the members, without waiting for them. */
   ServerCluster(List<String> program, Environment environment, Path directory) throws IOException {
     Files.createDirectories(directory);
-    List<LocalMember> members = new ArrayList<>();
-    for (int id = 1; id <= SIZE; id++) {
-      int peer = ports.next();
-      int proxy = environment.proxy(peer).getPort();
-      Path log = directory.resolve("m" + id + ".log");
-      members.add(
-          new LocalMember(id, peer, proxy, ports.next(), directory.resolve("m" + id), log, log));
-    }
+    List<LocalMember> members = environment.members(SIZE, ports, directory);
     processes = LocalCluster.of(members, MemberCommand.etcd(program, "--log-level=error"));
     connections = new Connections(processes);
     processes.startAll();

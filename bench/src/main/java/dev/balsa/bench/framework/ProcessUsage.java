@@ -30,18 +30,6 @@ public final class ProcessUsage {
     return mebibytes(process, "status", "RssAnon:") + mebibytes(process, "status", "RssShmem:");
   }
 
-  /**
-   * Returns the total proportional set size (PSS) in MiB, or NaN on systems other than Linux.
-   * Unlike resident memory, it counts a page that the processes share only once.
-   */
-  public static double proportionalMebibytes(List<ProcessHandle> processes) throws IOException {
-    double total = 0;
-    for (ProcessHandle process : processes) {
-      total += mebibytes(process, "smaps_rollup", "Pss:");
-    }
-    return total;
-  }
-
   private static double mebibytes(ProcessHandle process, String file, String label)
       throws IOException {
     Path path = Path.of("/proc/" + process.pid() + "/" + file);

@@ -7,19 +7,30 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ComparisonTest {
-  @Test
-  void computesRatiosPerRoundAndComparesInMetricDirection() {
-    Comparison comparison = new Comparison();
-    for (Metric metric : List.of(Metric.S4, Metric.S1)) {
+  private static List<String> compareWith(String baseline) {
+    Comparison comparison = new Comparison(baseline);
+    for (Metric metric : List.of(Metric.rate("r").withTarget(3), Metric.cost("c").withTarget(3))) {
       for (int round = 0; round < 3; round++) {
-        comparison.add(Comparison.Server.ETCD, round, metric, List.of(10, 20, 40).get(round));
-        comparison.add(Comparison.Server.BALSA, round, metric, List.of(50, 20, 160).get(round));
+        comparison.add("PART", metric, baseline, round, List.of(10, 20, 40).get(round));
+        comparison.add("PART", metric, "Balsa 2", round, List.of(50, 20, 160).get(round));
       }
     }
-    List<String> lines = ResultTable.json(comparison.rows()).lines().toList();
+    return ResultTable.json(comparison.rows()).replace("\"", "").lines().toList();
+  }
+
+  @Test
+  void computesRatiosPerRoundAndComparesInMetricDirection() {
+    List<String> lines = compareWith(Programs.ETCD);
+    assertThat(lines).hasSize(2);
     assertThat(lines.get(0))
-        .endsWith(
-            "\"etcd\":20,\"balsa\":50,\"ratio\":4,\"min\":1,\"max\":5,\"target\":3,\"verdict\":\"reached\"}");
-    assertThat(lines.get(1)).contains("S4", "missed");
+        .endsWith("value:50,baseline:20,ratio:4,min:1,max:5,target:3,verdict:reached}");
+    assertThat(lines.get(1)).contains("metric:c", "missed");
+  }
+
+  @Test
+  void targetsApplyOnlyToRatiosToEtcd() {
+    assertThat(compareWith("Balsa 1"))
+        .hasSize(2)
+        .allMatch(line -> line.endsWith("max:5,verdict:}"));
   }
 }

@@ -1,7 +1,6 @@
-package dev.balsa.bench.etcd;
+package dev.balsa.bench.framework;
 
 import com.google.protobuf.ByteString;
-import dev.balsa.bench.framework.LoadGenerator;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.CompactionRequest;
@@ -17,7 +16,7 @@ public final class KvRequests {
   private KvRequests() {}
 
   /** Returns an incompressible value. */
-  static ByteString value(int bytes) {
+  public static ByteString value(int bytes) {
     byte[] value = new byte[bytes];
     new Random(bytes).nextBytes(value);
     return ByteString.copyFrom(value);
@@ -29,7 +28,7 @@ public final class KvRequests {
   }
 
   /** Returns a request that reads all keys with a nonempty ASCII prefix. */
-  static RangeRequest.Builder prefix(String prefix) {
+  public static RangeRequest.Builder prefix(String prefix) {
     byte[] end = prefix.getBytes(StandardCharsets.US_ASCII);
     end[end.length - 1]++;
     return RangeRequest.newBuilder()
@@ -38,12 +37,12 @@ public final class KvRequests {
   }
 
   /** Counts the keys with a prefix. */
-  static long count(EtcdClient client, String prefix) {
+  public static long count(EtcdClient client, String prefix) {
     return client.call(Rpc.RANGE, prefix(prefix).setCountOnly(true).build()).getCount();
   }
 
   /** Discards all history, and waits until the member has done so. */
-  static void compact(EtcdClient client) {
+  public static void compact(EtcdClient client) {
     // A new revision, since the latest one may have been compacted already.
     long revision =
         client.call(Rpc.PUT, put("compact", value(1)).build()).getHeader().getRevision();
@@ -57,7 +56,8 @@ public final class KvRequests {
    *
    * @throws CompletionException if a transaction fails
    */
-  static void putAll(EtcdClient client, int count, int batch, IntFunction<PutRequest.Builder> put) {
+  public static void putAll(
+      EtcdClient client, int count, int batch, IntFunction<PutRequest.Builder> put) {
     LoadGenerator.sendAll(
         Math.ceilDiv(count, batch),
         8,

@@ -1,4 +1,4 @@
-package dev.balsa.bench.etcd;
+package dev.balsa.bench.framework;
 
 import dev.balsa.etcd.client.ClientSettings;
 import dev.balsa.etcd.client.EtcdClient;
@@ -26,7 +26,7 @@ public final class Connections implements AutoCloseable {
    * Makes all clients share one thread, on which they take the least CPU time from the servers.
    * Must be called before the first client is created.
    */
-  static void useOneThread() {
+  public static void useOneThread() {
     System.setProperty("io.netty.eventLoopThreads", "1");
   }
 
