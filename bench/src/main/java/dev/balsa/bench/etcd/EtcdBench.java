@@ -46,8 +46,7 @@ import picocli.CommandLine.Option;
       "  SMALL       64 clients put and read values of 256 bytes",
       "  COLD        the puts in the first 8 seconds of a new cluster",
       "  RESTART     the time from the start of a killed follower to a read",
-      "  FAILOVER    the stall of writes after a fault of the leader",
-      "  CHECK_PERF  'etcdctl check perf --load m' on a new cluster"
+      "  FAILOVER    the stall of writes after a fault of the leader"
     })
 public final class EtcdBench extends Benchmark {
   private static final int MEMBERS = 3;
@@ -61,8 +60,7 @@ public final class EtcdBench extends Benchmark {
     SMALL,
     COLD,
     RESTART,
-    FAILOVER,
-    CHECK_PERF
+    FAILOVER
   }
 
   /** Measures one server once. */
@@ -199,7 +197,6 @@ public final class EtcdBench extends Benchmark {
                         : start(command, data),
                     server,
                     faults);
-            case CHECK_PERF -> checkPerf(command, data);
           };
       turns.put(server, turn);
     }
@@ -336,18 +333,6 @@ public final class EtcdBench extends Benchmark {
           results.accept(cost(fault + ": ms until all clients write"), stalls.clientMillis());
         }
       }
-    };
-  }
-
-  private Turn checkPerf(MemberCommand command, Path data) {
-    return results -> {
-      try (LocalCluster cluster = LocalCluster.start(MEMBERS, command, data)) {
-        PerfCheck check = PerfCheck.run(programs.etcdctl(), cluster);
-        results.accept(rate("checks passed of 4"), (double) check.passed());
-        results.accept(cost("standard deviation, µs"), check.deviationSeconds() * 1e6);
-        results.accept(cost("slowest request, µs"), check.slowestSeconds() * 1e6);
-      }
-      delete(data);
     };
   }
 

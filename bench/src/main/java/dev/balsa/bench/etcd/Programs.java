@@ -82,9 +82,4 @@ final class Programs {
                     String.join(" ", javaOptions),
                     (given, defaults) -> defaults + " " + given));
   }
-
-  /** Returns the etcdctl that is beside etcd, or on the same search path. */
-  String etcdctl() {
-    return etcd.substring(0, etcd.lastIndexOf('/') + 1) + "etcdctl";
-  }
 }
