@@ -4,7 +4,7 @@
 #   bin/build.sh program          balsa.jar and its AOT cache
 #   bin/build.sh page             page/index.html, page/challenges.jar
 #   bin/build.sh bench            bench/bench.jar, for bin/bench
-#   bin/build.sh server           server/balsa.aot, the server's AOT cache; a cache is valid for only one garbage collector
+#   bin/build.sh server           server/balsa.aot, the server's AOT cache, from a short training; see also bin/train
 #
 # Progress goes to standard error. Exit codes: 1 the build failed, 2 no JDK was found.
 set -euf

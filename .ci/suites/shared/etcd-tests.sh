@@ -16,7 +16,7 @@ build_etcd_tests() {
 # Like the launcher, it selects a UTF-8 locale, which a duration such as 1µs needs.
 write_etcd_wrapper() {
   local marker=--name=probe argument command=()
-  local options='-XX:-UseG1GC -XX:+UseSerialGC -Xms384m -XX:MaxNewSize=128m'
+  local options='-XX:-UseG1GC -XX:+UseSerialGC -XX:-UseCompactObjectHeaders -Xms384m -Xmn128m'
   options+=' -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:-UsePerfData'
   BALSA_JAVA_OPTS="$options ${BALSA_JAVA_OPTS:-}" "$server" $marker >probe.log 2>&1 &
   await_member 0 || return

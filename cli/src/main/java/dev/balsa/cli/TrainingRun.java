@@ -30,7 +30,9 @@ public final class TrainingRun {
 
   private TrainingRun() {}
 
-  /** Runs the training workload on free loopback ports. Takes no arguments. */
+  /**
+   * Runs the training on free loopback ports. With {@code --load}, also puts a cluster under load.
+   */
   public static void main(String[] args) throws IOException, InterruptedException {
     Main.commandLine("").execute("--help");
     Main.commandLine("etcd").execute("etcd", "--version");
@@ -49,6 +51,9 @@ public final class TrainingRun {
       serve(flags);
       // The second start reads a log and a snapshot.
       serve(flags);
+      if (List.of(args).contains("--load")) {
+        new TrainingLoad().run(directory.resolve("cluster"));
+      }
     } finally {
       try (Stream<Path> files = Files.walk(directory)) {
         for (Path file : files.toList().reversed()) {

@@ -137,7 +137,7 @@ class SmallHeapTest {
 
   @Test
   void heapThatIsTooSmallIsRejected() throws Exception {
-    try (LocalCluster cluster = LocalCluster.create(1, command(64, "136MiB"), directory)) {
+    try (LocalCluster cluster = LocalCluster.create(1, command(126, "136MiB"), directory)) {
       assertThat(cluster.start(1).awaitExit()).isEqualTo(ExitCode.USAGE.number());
       assertThat(cluster.member(1).output()).content().contains("a server needs at least 128 MiB");
     }
