@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
     description = {
       "Compares Balsa's release with etcd, under Kubernetes' load and others.",
       "Each server has three members that sync every write. The servers take turns, in an order"
-          + " that is reversed in every round. Takes about six minutes. Use an otherwise idle Linux"
+          + " that is reversed in every round. Takes about ten minutes. Use an otherwise idle Linux"
           + " machine. The parts are:",
       "  KUBERNETES  32 writers update 10,000 objects of 3 KiB; 3 watches, 1 lister",
       "  ZONES       the same at a fixed rate, with a 2 ms round trip between members",
@@ -88,13 +88,13 @@ public final class EtcdBench extends Benchmark {
       names = "--rounds",
       paramLabel = "N",
       description = "Number of rounds (default: ${DEFAULT-VALUE}).")
-  private int rounds = 2;
+  private int rounds = 3;
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
       description = "Duration of each warm measurement in seconds (default: ${DEFAULT-VALUE}).")
-  private int seconds = 6;
+  private int seconds = 5;
 
   @Option(
       names = "--warm-up",
@@ -102,7 +102,7 @@ public final class EtcdBench extends Benchmark {
       description =
           "Warm-up time of each cluster in seconds (default: ${DEFAULT-VALUE}). etcd has no code to"
               + " compile, and gets a fifth of it.")
-  private int warmUpSeconds = 30;
+  private int warmUpSeconds = 60;
 
   @Option(
       names = "--rate",
