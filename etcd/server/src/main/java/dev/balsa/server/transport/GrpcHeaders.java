@@ -40,7 +40,7 @@ final class GrpcHeaders {
   static @Nullable Http2Headers rejection(Http2Headers request) {
     CharSequence type = request.get(HttpHeaderNames.CONTENT_TYPE);
     CharSequence encoding = request.get(ENCODING);
-    if (type == null || !AsciiString.of(type).startsWith(GRPC)) {
+    if (type == null || !isGrpc(AsciiString.of(type))) {
       return malformed(
           HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE,
           "HTTP/2 needs the content type application/grpc; use HTTP/1.1 for other requests");
@@ -58,6 +58,12 @@ final class GrpcHeaders {
           .add("grpc-accept-encoding", "gzip");
     }
     return null;
+  }
+
+  /** Accepts a subtype or parameters, but not another protocol such as {@code application/grpc-web}. */
+  private static boolean isGrpc(AsciiString type) {
+    return type.startsWith(GRPC)
+        && (type.length() == GRPC.length() || "+;".indexOf(type.charAt(GRPC.length())) >= 0);
   }
 
   private static Http2Headers malformed(HttpResponseStatus status, String problem) {

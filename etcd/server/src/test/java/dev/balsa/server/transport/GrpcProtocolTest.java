@@ -79,6 +79,7 @@ class GrpcProtocolTest {
   @ParameterizedTest
   @CsvSource({
     "content-type, application/json, 415, 13",
+    "content-type, application/grpc-web, 415, 13",
     ":method, GET, 405, 13",
     "grpc-timeout, 5 seconds, 400, 13",
     "grpc-encoding, zstd, 200, 12",
