@@ -111,6 +111,7 @@
     <version.micrometer>1.15.0</version.micrometer>
     <version.netty>4.2.18.Final</version.netty>
     <version.netty-4.1>4.1.135.Final</version.netty-4.1>
+    <version.nimbus-jose>10.10</version.nimbus-jose>
     <version.nullaway>0.14.3</version.nullaway>
     <version.opentelemetry>1.68.0</version.opentelemetry>
     <version.picocli>4.7.7</version.picocli>

@@ -58,6 +58,11 @@
       <version>${version.bcrypt}</version>
     </dependency>
     <dependency>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>nimbus-jose-jwt</artifactId>
+      <version>${version.nimbus-jose}</version>
+    </dependency>
+    <dependency>
       <groupId>dev.balsa</groupId>
       <artifactId>balsa-faults</artifactId>
       <scope>test</scope>

@@ -1,5 +1,12 @@
 package dev.balsa.server.jwt;
 
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import java.text.ParseException;
+import java.util.Date;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.balsa.core.json.JsonWriter;
@@ -22,7 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Signs and verifies tokens (RFC 7519) with etcd's claims: username, revision and exp. The
- * algorithm and key come from the settings, never from a token. Immutable.
+ * algorithm and key come from the settings, never from a token. Nimbus JOSE parses and encodes the tokens. Immutable.
  */
 public final class JsonWebTokens {
   /** The caller of a verified token, and its expiry in seconds since the epoch. */
@@ -89,56 +96,51 @@ public final class JsonWebTokens {
     if (signingKey == null) {
       return null;
     }
-    String header = new JsonWriter().text("alg", method.name()).text("typ", "JWT").end();
-    String claims =
-        new JsonWriter()
-            .number("exp", now.plus(ttl).getEpochSecond())
-            .number("revision", caller.authRevision())
-            .text("username", caller.user())
-            .end();
-    String content = encode(header.getBytes(UTF_8)) + "." + encode(claims.getBytes(UTF_8));
+    SignedJWT jwt =
+        new SignedJWT(
+            new JWSHeader.Builder(method.algorithm()).type(JOSEObjectType.JWT).build(),
+            new JWTClaimsSet.Builder()
+                .expirationTime(Date.from(now.plus(ttl)))
+                .claim("revision", caller.authRevision())
+                .claim("username", caller.user())
+                .build());
     try {
-      return content + "." + encode(method.sign(signingKey, content.getBytes(UTF_8)));
-    } catch (GeneralSecurityException e) {
+      jwt.sign(new JdkSignatures(method, signingKey));
+    } catch (JOSEException e) {
       throw new IllegalStateException("cannot sign with a key that was already validated", e);
     }
+    return jwt.serialize();
   }
 
   /** Returns the token's claims, or null if it is malformed, forged, expired or not yet valid. */
   public @Nullable Claims verify(String token, Instant now) {
-    String[] parts = token.split("\\.", 4);
     try {
-      // Verify the signature before parsing anything.
-      if (parts.length != 3
-          || !method.verifies(
-              verifyingKey,
-              (parts[0] + "." + parts[1]).getBytes(UTF_8),
-              Base64.getUrlDecoder().decode(parts[2]))
-          || !parse(parts[0]).path("alg").asString("").equals(method.name())) {
+      SignedJWT jwt = SignedJWT.parse(token);
+      if (!jwt.verify(new JdkSignatures(method, verifyingKey))) {
         return null;
       }
-      JsonNode claims = parse(parts[1]);
-      if (!claims.path("username").isString() || !claims.path("revision").isIntegralNumber()) {
-        return null;
-      }
-      long notBefore = claims.hasNonNull("nbf") ? claims.get("nbf").asLong() : 0;
-      long expiry = claims.hasNonNull("exp") ? claims.get("exp").asLong() : Long.MAX_VALUE;
-      Caller.Signed caller =
-          new Caller.Signed(
-              claims.get("username").stringValue(), claims.get("revision").longValue());
-      return notBefore <= now.getEpochSecond() && now.getEpochSecond() < expiry
-          ? new Claims(caller, expiry)
+      JWTClaimsSet claims = jwt.getJWTClaimsSet();
+      String user = claims.getStringClaim("username");
+      Long revision = claims.getLongClaim("revision");
+      long expiry = seconds(claims.getExpirationTime(), Long.MAX_VALUE);
+      boolean isValid =
+          seconds(claims.getNotBeforeTime(), 0) <= now.getEpochSecond() && now.getEpochSecond() < expiry;
+      return isValid && user != null && revision != null
+          ? new Claims(new Caller.Signed(user, revision), expiry)
           : null;
-    } catch (GeneralSecurityException | IllegalArgumentException | JacksonException malformed) {
+    } catch (ParseException | JOSEException | RuntimeException malformed) {
+      // Nimbus reports some malformed headers with unchecked exceptions.
       return null;
     }
   }
 
-  private static JsonNode parse(String part) {
-    return JsonMapper.shared().readTree(new String(Base64.getUrlDecoder().decode(part), UTF_8));
+  private static long seconds(@Nullable Date time, long ifAbsent) {
+    return time == null ? ifAbsent : time.toInstant().getEpochSecond();
   }
 
-  private static String encode(byte[] bytes) {
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
-  }
+
+
+
+
+
 }

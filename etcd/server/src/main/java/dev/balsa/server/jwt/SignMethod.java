@@ -1,5 +1,6 @@
 package dev.balsa.server.jwt;
 
+import com.nimbusds.jose.JWSAlgorithm;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.MessageDigest;
@@ -25,7 +26,11 @@ record SignMethod(String name) {
     }
   }
 
-  boolean isSymmetric() {
+  JWSAlgorithm algorithm() {
+ return JWSAlgorithm.parse(name);
+ }
+
+ boolean isSymmetric() {
     return name.startsWith("HS");
   }
 
