@@ -205,20 +205,7 @@ public final class RequestIntake {
 
   /** A linearizable read waits until this member has applied the raise. */
   private void readLevel(CompletableFuture<Integer> result) {
-    CompletableFuture<Integer> read;
-    if (readsOpen.tryAcquire(1)) {
-      Query<Integer> query =
-          new Query<>(
-              Consistency.LINEARIZABLE,
-              stale -> clusterLevel.getAsInt(),
-              clock.nanos(),
-              deadlineNanos(),
-              readsOpen);
-      submit(mailboxes.consensus(), query);
-      read = query;
-    } else {
-      read = tooManyReads();
-    }
+    CompletableFuture<Integer> read = read(clusterLevel::getAsInt);
     var unused =
         read.whenComplete((inForce, failure) -> {
           if (failure == null) {

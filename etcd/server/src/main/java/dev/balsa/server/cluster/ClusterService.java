@@ -45,7 +45,7 @@ public final class ClusterService {
   private final ServedMember member;
   private final StoreAccess store;
   private final LeaderChanges leader;
-  private final ChangeForwarder changes;
+  private final ClusterChangeForwarder changes;
 
   /**
    * Creates the service and starts handling calls from other members.
@@ -57,7 +57,7 @@ public final class ClusterService {
     this.member = member;
     this.store = store;
     this.leader = new LeaderChanges(member, store, learnersMax);
-    this.changes = new ChangeForwarder(member, leader, tracker);
+    this.changes = new ClusterChangeForwarder(member, leader, tracker);
   }
 
   /**

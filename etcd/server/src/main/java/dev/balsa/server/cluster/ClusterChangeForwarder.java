@@ -16,8 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** Forwards membership changes to the leader, and handles calls from other members. Thread-safe. */
-final class ChangeForwarder {
+/**
+ * Forwards the changes of etcd's Cluster service to the leader's {@link LeaderChanges}, and handles
+ * calls from other members. It uses {@link PeerCalls} instead of the node's messages, because
+ * etcd's rules depend on the store, which the node does not know. Thread-safe.
+ */
+final class ClusterChangeForwarder {
   /** How long to retry until a leader accepts a change. */
   private static final int LEADER_MILLIS = 5_000;
 
@@ -28,7 +32,7 @@ final class ChangeForwarder {
   private final ChangeThreads threads;
   private final PeerCalls peers;
 
-  ChangeForwarder(ServedMember member, LeaderChanges leader, LimitTracker tracker) {
+  ClusterChangeForwarder(ServedMember member, LeaderChanges leader, LimitTracker tracker) {
     this.member = member;
     this.leader = leader;
     this.threads = new ChangeThreads(tracker);
