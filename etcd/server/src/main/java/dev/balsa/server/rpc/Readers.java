@@ -27,7 +27,7 @@ public final class Readers {
   /**
    * Runs a read as specified by {@link Store#read(StoreView, Function, Executor, Consumer)}, and
    * passes its result to {@code then} on the call's event loop. The read takes its turn for a
-   * reader as specified by {@link WorkerPool#run}.
+   * reader as specified by {@link WorkerPool#run(Exchange, Runnable)}.
    */
   public <T> void read(Call call, StoreView view, Function<StoreView, T> read, Consumer<T> then) {
     store.read(

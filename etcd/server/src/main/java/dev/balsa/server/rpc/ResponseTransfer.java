@@ -163,7 +163,7 @@ final class ResponseTransfer {
     call.onLoop(() ->
         call.run(() -> {
           call.startPieces();
-          encoders.add(call, this::encode);
+          encoders.add(call, call.memory(), this::encode);
         }));
   }
 
@@ -224,7 +224,7 @@ final class ResponseTransfer {
     if (larger > pieceBytes && memory.tryResize(ownBytes + larger)) {
       pieceBytes = larger;
     }
-    encoders.add(call, this::encode);
+    encoders.add(call, call.memory(), this::encode);
   }
 
   private void finish() {

@@ -12,7 +12,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,9 +37,8 @@ public final class WorkerPool implements AutoCloseable {
 
   final Executor executor;
   private final Runnable close;
-  private final Limit limit;
   private final int threads;
-  private final LimitTracker tracker;
+  private final Consumer<Exchange> onDelay;
   private final LongSupplier nanoClock;
   private final long originNanos;
   private final FairQueue<Task> queue;
@@ -55,25 +56,29 @@ public final class WorkerPool implements AutoCloseable {
   /** Creates a pool that owns an executor, and runs at most {@code threads} tasks at a time. */
   public WorkerPool(
       ExecutorService executor, int threads, LimitTracker tracker, LongSupplier nanoClock) {
-    this(executor, executor::shutdownNow, Limit.WORKER_THREADS, threads, 1, tracker, nanoClock);
+    this(
+        executor,
+        executor::shutdownNow,
+        threads,
+        new FairQueue<>(threads - 1, 1, null),
+        reportTo(tracker, Limit.WORKER_THREADS),
+        nanoClock);
   }
 
   private WorkerPool(
       Executor executor,
       Runnable close,
-      Limit limit,
       int threads,
-      int threadsPerConnection,
-      LimitTracker tracker,
+      FairQueue<Task> queue,
+      Consumer<Exchange> onDelay,
       LongSupplier nanoClock) {
     this.executor = executor;
     this.close = close;
-    this.limit = limit;
     this.threads = threads;
-    this.tracker = tracker;
+    this.onDelay = onDelay;
     this.nanoClock = nanoClock;
     this.originNanos = nanoClock.getAsLong();
-    this.queue = new FairQueue<>(threads - 1, threadsPerConnection);
+    this.queue = queue;
   }
 
   /**
@@ -85,11 +90,30 @@ public final class WorkerPool implements AutoCloseable {
     return new WorkerPool(
         readers,
         () -> {},
-        Limit.READER_THREADS,
         READERS_MAX,
-        READERS_PER_CONNECTION_MAX,
-        tracker,
+        new FairQueue<>(READERS_MAX - 1, READERS_PER_CONNECTION_MAX, null),
+        reportTo(tracker, Limit.READER_THREADS),
         nanoClock);
+  }
+
+  /**
+   * Returns a pool for password checks, in which one client may occupy all threads. It does not
+   * report delays.
+   *
+   * @param failures returns a number that is not negative. Within a flow, the request with the
+   *     lowest one runs first, and among equals the newest. Called with the pool's lock held
+   */
+  public static WorkerPool ofPasswords(String name, int threads, ToIntFunction<Exchange> failures) {
+    ExecutorService executor = newExecutor(name, threads);
+    FairQueue<Task> queue =
+        new FairQueue<>(threads, threads, task -> failures.applyAsInt(task.exchange));
+    return new WorkerPool(
+        executor, executor::shutdownNow, threads, queue, _ -> {}, System::nanoTime);
+  }
+
+  private static Consumer<Exchange> reportTo(LimitTracker tracker, Limit limit) {
+    String action = "delayed a large request or read by more than a second";
+    return exchange -> tracker.reached(limit, exchange.client().name(), action);
   }
 
   private static ExecutorService newExecutor(String name, int threads) {
@@ -111,16 +135,22 @@ public final class WorkerPool implements AutoCloseable {
    * store; see {@link StoreReads}.
    */
   public void run(Exchange exchange, Runnable step) {
-    exchange.cancelOnDisconnect();
-    add(exchange, step);
+    run(exchange, exchange.memory(), step);
   }
 
-  /** Like {@link #run}, for a request that already detects a disconnect. */
-  void add(Exchange exchange, Runnable step) {
+  /** Like {@link #run(Exchange, Runnable)}, but the flow is the given key, not the connection. */
+  public void run(Exchange exchange, Object flow, Runnable step) {
+    exchange.cancelOnDisconnect();
+    add(exchange, flow, step);
+  }
+
+  /**
+   * Like {@link #run(Exchange, Object, Runnable)}, for a request that already detects a disconnect.
+   */
+  void add(Exchange exchange, Object flow, Runnable step) {
     synchronized (this) {
       Task task = new Task(exchange, step, nowNanos());
-      FairQueue<Task>.Entry entry =
-          queue.add(exchange.client(), exchange.memory(), task, task.queuedNanos);
+      FairQueue<Task>.Entry entry = queue.add(exchange.client(), flow, task, task.queuedNanos);
       exchange.queued = () -> remove(entry);
       if (!exchange.isOpen()) {
         queue.remove(entry);
@@ -148,10 +178,7 @@ public final class WorkerPool implements AutoCloseable {
   private void execute(FairQueue<Task>.Entry entry) {
     try {
       if (nowNanos() - entry.task.queuedNanos >= DELAY_NANOS) {
-        tracker.reached(
-            limit,
-            entry.task.exchange.client().name(),
-            "delayed a large request or read by more than a second");
+        onDelay.accept(entry.task.exchange);
       }
       entry.task.exchange.run(entry.task.step);
     } catch (Error failure) {

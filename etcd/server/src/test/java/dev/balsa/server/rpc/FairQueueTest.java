@@ -14,7 +14,7 @@ class FairQueueTest {
   /** The queue references its keys weakly. */
   private final List<Object> keys = new ArrayList<>();
 
-  private final FairQueue<String> queue = new FairQueue<>(2, 1);
+  private final FairQueue<String> queue = new FairQueue<>(2, 1, null);
   private long nowNanos;
 
   private FairQueue<String>.Entry add(String client, String connection, String task) {
