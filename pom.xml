@@ -96,7 +96,7 @@
     <version.grpc>1.83.1</version.grpc>
     <version.grpc-spring-boot-4>1.84.1</version.grpc-spring-boot-4>
     <version.hdrhistogram>2.2.2</version.hdrhistogram>
-    <!-- Jackson 3.2 needs newer annotations than Spring Boot 3.5 manages; see decision 0057. -->
+    <!-- Jackson 3.2 needs newer annotations than Spring Boot 3.5 manages. -->
     <version.jackson>3.1.10</version.jackson>
     <version.jackson-2>2.21.4</version.jackson-2>
     <version.jackson-annotations-spring-boot>2.21</version.jackson-annotations-spring-boot>
@@ -118,7 +118,7 @@
     <version.pitest>1.30.2</version.pitest>
     <version.pitest-junit5-plugin>1.2.3</version.pitest-junit5-plugin>
     <version.protobuf>4.36.1</version.protobuf>
-    <!-- Generated classes load on their own protobuf version and on later ones; see decision 0066. -->
+    <!-- Generated classes load on their own protobuf version and on later ones, and applications choose it. -->
     <version.protobuf-oldest>3.25.8</version.protobuf-oldest>
     <version.snakeyaml>3.2</version.snakeyaml>
     <version.shedlock>6.9.2</version.shedlock>

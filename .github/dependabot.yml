@@ -5,10 +5,10 @@ updates:
     schedule:
       interval: weekly
     ignore:
-      # Jackson 3.2 needs newer annotations than Spring Boot 3.5 manages; see decision 0057.
+      # Jackson 3.2 needs newer annotations than Spring Boot 3.5 manages.
       - dependency-name: 'tools.jackson.core:*'
         update-types: ['version-update:semver-minor']
-      # The Spring modules are compiled against Spring Boot 3.5 on purpose; see decision 0068.
+      # The Spring modules are compiled against Spring Boot 3.5 so that one artifact serves 3.5 and 4.
       - dependency-name: 'org.springframework.*'
         update-types: ['version-update:semver-major']
     groups:

@@ -6,6 +6,9 @@
 #   bin/build.sh bench            bench/bench.jar, for bin/bench
 #   bin/build.sh server           server/balsa.aot, the server's AOT cache, from a short training; see also bin/train
 #
+# A checksum of the contents triggers the build, so a copied or read-only checkout is not rebuilt. The launcher's
+# scripts use POSIX sh, because Bash reads BASH_ENV.
+#
 # Progress goes to standard error. Exit codes: 1 the build failed, 2 no JDK was found.
 set -euf
 unset CDPATH

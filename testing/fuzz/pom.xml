@@ -71,7 +71,7 @@
       </dependencies>
     </profile>
 
-    <!-- For bin/fuzz. Replaying the corpus does not need Jazzer; see decision 0084. -->
+    <!-- For bin/fuzz. Replaying the corpus does not need Jazzer, whose JUnit extension needs an agent. -->
     <profile>
       <id>fuzz</id>
       <dependencies>

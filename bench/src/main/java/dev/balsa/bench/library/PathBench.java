@@ -18,7 +18,7 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Counts the work per write along the path that docs/internals/life-of-a-write.md describes. */
+/** Counts the work per write along the path that docs/design/driver.md#a-write describes. */
 @Command(
     name = "path",
     description = {

@@ -18,7 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/** Imports the files that etcdutl writes to a data directory; see decision 0081. */
+/** Imports the files that etcdutl writes to a data directory. */
 final class EtcdDirectory {
   private EtcdDirectory() {}
 

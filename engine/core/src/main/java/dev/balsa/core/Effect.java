@@ -89,7 +89,7 @@ public sealed interface Effect {
   /**
    * Reports that a read may be served once the state machine has applied the read index, or any
    * entry of a later term than this leader's. The read index may exceed the commit index, and its
-   * entry may never commit (decision 0090).
+   * entry may never commit (docs/design/consensus.md#linearizable-reads).
    *
    * @param id the ID from {@link Event.Read}
    */

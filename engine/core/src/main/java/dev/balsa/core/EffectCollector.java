@@ -24,8 +24,9 @@ final class EffectCollector {
   }
 
   /**
-   * Sends a message after all writes up to this turn are durable (rule 1). Used for granted votes,
-   * vote requests and acknowledgments of entries.
+   * Sends a message after all writes up to this turn are durable (invariant 1 of
+   * docs/design/consensus.md). Used for granted votes, vote requests and acknowledgments of
+   * entries.
    */
   void sendWhenDurable(Message message) {
     deferredMessages.add(message);

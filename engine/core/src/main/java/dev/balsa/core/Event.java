@@ -96,7 +96,8 @@ public sealed interface Event {
    * @param forwarder the member that forwarded the read, or {@link HardState#NONE} for a local
    *     client
    * @param forwarderTerm the forwarder's currentTerm at some time after the read began, or 0. If it
-   *     is the leader's term, it counts as that member's confirmation (decision 0088)
+   *     is the leader's term, it counts as that member's confirmation
+   *     (docs/design/consensus.md#linearizable-reads)
    */
   record Read(long id, long forwarder, long forwarderTerm) implements FromClient {
 

@@ -237,7 +237,8 @@ final class Follower implements Role {
 
   /**
    * Applies the leader's commit rule to this server's disk and the leader's, which are a quorum
-   * (decision 0090). An entry of the current term came from the leader, so the logs match up to it.
+   * (docs/design/consensus.md#commits-at-a-follower). An entry of the current term came from the
+   * leader, so the logs match up to it.
    */
   private void commitWithLeader() {
     long index = Math.min(leaderDurableIndex, state.log().durableIndex());
@@ -298,8 +299,8 @@ final class Follower implements Role {
 
   /**
    * Shortens the election timeout if the leader has probably exited, but never below the minimum
-   * election timeout (decision 0039). A late notification is ignored, because all followers would
-   * otherwise start an election simultaneously.
+   * election timeout (docs/design/consensus.md#failover). A late notification is ignored, because
+   * all followers would otherwise start an election simultaneously.
    */
   void disconnected(long member) {
     if (member != HardState.NONE

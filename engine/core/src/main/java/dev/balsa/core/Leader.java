@@ -10,6 +10,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements Rules for Servers, "Leaders" (§5.3, §5.4), and membership changes (§6), plus
  * pipelining, CheckQuorum and reads (dissertation §10.2.1, §6.2, §6.4).
+ *
+ * <p>A leader must commit entries and confirm reads although it can never be sure that it is still
+ * the leader. It therefore commits only an entry of its own term that is durable on a quorum, and
+ * counts its own copy only once that is durable. It releases a read only after it has committed an
+ * entry of its term, and after a quorum has shown that it was still in this term when the read
+ * began. The read index covers every entry that any member may have committed, which can exceed
+ * this leader's commit index, because a follower that forms a quorum with it can commit first.
+ *
+ * <p>Handlers only record what has happened. Once per turn, {@link #rules} steps down if necessary,
+ * advances the commit index, continues a membership change, starts a round of heartbeats if one is
+ * due or reads need one, replicates, and releases the confirmed reads. {@link ProgressTracker}
+ * knows what each follower has, and {@link Replication} decides what to send. See
+ * docs/design/consensus.md.
  */
 final class Leader implements Role {
   private final State state;
@@ -145,7 +158,10 @@ final class Leader implements Role {
     }
   }
 
-  /** Serves the reads whose forwarders form a quorum with this leader (decision 0088). */
+  /**
+   * Serves the reads whose forwarders form a quorum with this leader
+   * (docs/design/consensus.md#linearizable-reads).
+   */
   private void serveForwardedReads() {
     for (int i = 0; i < forwardedReads.size(); i++) {
       Event.Read read = forwardedReads.get(i);
@@ -160,7 +176,10 @@ final class Leader implements Role {
     forwardedReads.clear();
   }
 
-  /** Returns the highest index that any server may have committed in this term (decision 0090). */
+  /**
+   * Returns the highest index that any server may have committed in this term
+   * (docs/design/consensus.md#commits-at-a-follower).
+   */
   private long readIndex() {
     return Math.max(state.commitIndex(), replication.announcedDurableIndex());
   }

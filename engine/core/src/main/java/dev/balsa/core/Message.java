@@ -101,7 +101,8 @@ public sealed interface Message {
    * @param matchIndex the last index that the receiver has acknowledged to this leader as durable,
    *     or 0; a receiver that is missing any of these entries has lost data
    * @param durableIndex an index up to which the leader's log is durable, if the leader and the
-   *     receiver are a quorum and the receiver's clients are waiting; otherwise 0 (decision 0090)
+   *     receiver are a quorum and the receiver's clients are waiting; otherwise 0
+   *     (docs/design/consensus.md#commits-at-a-follower)
    */
   record AppendEntries(
       long from,

@@ -13,7 +13,8 @@ final class Replication {
    * so a stream of writes needs no extra messages. If nothing is sent within a short delay, an
    * empty AppendEntries carries it, for the benefit of follower reads. A follower whose clients are
    * waiting for a commit receives it immediately. If that follower and the leader are a quorum, it
-   * receives the leader's durable index, which is known a round trip earlier (decision 0090).
+   * receives the leader's durable index, which is known a round trip earlier
+   * (docs/design/consensus.md#commits-at-a-follower).
    */
 
   /** The maximum time that a commit index waits to be piggybacked. */

@@ -314,8 +314,8 @@ final class State {
 
   /**
    * Returns whether this server may apply committed entries that are not yet on its own disk
-   * (dissertation §10.2.1, decision 0089). A committed configuration must be durable here first,
-   * because the driver acts on it in ways that outlast a restart.
+   * (dissertation §10.2.1, docs/design/consensus.md#the-leaders-disk). A committed configuration
+   * must be durable here first, because the driver acts on it in ways that outlast a restart.
    */
   private boolean mayApplyUnsynced() {
     if (leader != id || settings.unsyncedBytesMax() == 0) {

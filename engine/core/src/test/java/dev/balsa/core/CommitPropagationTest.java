@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests when followers learn of commits (decision 0090). */
+/** Tests when followers learn of commits (docs/design/consensus.md#commits-at-a-follower). */
 class CommitPropagationTest {
   private static final Predicate<String> COMMITS = Pattern.compile("^commit ").asPredicate();
 

@@ -6,7 +6,10 @@ import java.util.LongSummaryStatistics;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the election timeout of a follower of server 2 when connections close (decision 0039). */
+/**
+ * Tests the election timeout of a follower of server 2 when connections close
+ * (docs/design/consensus.md#failover).
+ */
 class DisconnectedTest {
   private static final Event HEARTBEAT = new Event.Received(OneServer.append(2, 1, 1, 1, 1, 1));
   private static final Event LEADER_LOST = new Event.Disconnected(2);

@@ -28,6 +28,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Moves the state of a {@link Store} into tables, and maintains them. A store gets tables when it
  * outgrows {@link TableSettings#memoryBytes}, or with another member's snapshot.
+ *
+ * <p>The heap must stay bounded while the store grows, without a second write-ahead log and without
+ * stopping the applier for the disk. Two invariants make that possible. No result depends on which
+ * part of the state is in tables, so members can spill and merge independently. And the store
+ * switches to new tables only after they are durable, so a job that fails or is abandoned needs no
+ * undo.
+ *
+ * <p>The driver asks {@link #need} whether to take a snapshot or to pause. With each snapshot,
+ * {@link #spill} returns a job that writes the frozen view's in-memory changes on another thread.
+ * {@link #use} then publishes a view that keeps only the later changes in memory. {@link
+ * #maintenance} returns the jobs that merge and clean the tables of the last durable snapshot. See
+ * docs/design/store.md#spills.
  */
 final class StoreTables implements FileState {
   /** Commands wait for a spill when memory holds this many times the usual distance. */

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the core for "Break Raft" by inserting a switch for each challenge into a copy of the
- * core's sources. The shipped core contains no such switch (decision 0049).
+ * core's sources. The shipped core contains no such switch.
  */
 final class WeakenedCore {
   /**

@@ -111,7 +111,7 @@ final class StoryTest {
                   .filter(step => !step.holds || !chapter.sentences[step.name])
                   .map(step => `${chapter.id}: ${step.name}`))
                 """))
-        .as("if a change to the core altered the runs, see decision 0050")
+        .as("if a change to the core altered the runs, choose another SEED in scenario.js")
         .isEmpty();
   }
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** What the library's modules export. Decision 0061 states the rule. */
+/** What the library's modules export. See docs/design/library.md#the-exported-api. */
 final class Exports {
   /** The modules whose exported types are the library's API. */
   static final List<String> MODULES =

@@ -8,8 +8,8 @@ import java.io.IOException;
 
 /**
  * Decides whether a log's disk is full, and shares its space between segments and snapshots
- * (decision 0075). {@link #isFull} and {@link #release} are thread-safe; the other methods are
- * confined to the appending thread.
+ * (docs/design/storage.md#full-disks). {@link #isFull} and {@link #release} are thread-safe; the
+ * other methods are confined to the appending thread.
  */
 final class DiskSpace implements SpaceClaim.SpareSpace {
   /*

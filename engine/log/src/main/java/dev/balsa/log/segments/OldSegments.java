@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Seals the segment before the open one, and recycles obsolete segments. No acknowledgment depends
- * on either, so a background thread can do both (decision 0091). May be used concurrently by that
- * thread and the log writer.
+ * on either, so a background thread can do both (docs/design/storage.md#segments). May be used
+ * concurrently by that thread and the log writer.
  */
 public final class OldSegments {
   /*

@@ -21,6 +21,13 @@ import org.jspecify.annotations.Nullable;
  * The durable log of one member: its entries, term, and vote (Figure 2, State: persistent state on
  * all servers).
  *
+ * <p>A crash can interrupt any write, and a disk can damage data afterward. The log guarantees that
+ * whatever a completed {@link #sync} covered is either recovered or reported as corrupt, and that a
+ * crash leaves a prefix of what was appended since. The one exception is a disk that loses the last
+ * synced write, which looks like a torn write. To that end, all changes are checksummed records in
+ * one append-only stream, which is stored in preallocated segment files. See docs/design/storage.md
+ * for the design and the rules D1 to D7.
+ *
  * <p>One thread may append and sync while any number of threads read. Appended entries become
  * durable and readable after {@link #sync}. The two steps are separate so that many appends can
  * share one sync.
@@ -29,15 +36,15 @@ public final class SegmentedLog implements AutoCloseable {
   /*
    * The term, vote, and entries are records in one append-only stream. An entry record truncates
    * any existing entries at or after its index. Truncating and appending is therefore a single
-   * write, of which a crash leaves a prefix (rule 3 of the architecture); there is no intermediate
-   * state. The stream is stored in segments, each holding one or a few batches per sync. BatchFrame
-   * and LogRecord define the format, SegmentScan distinguishes torn writes from corruption, and
-   * Recovery implements startup. Compaction is also a record: it moves the start of the log past
-   * the entries that a snapshot covers. Obsolete segments are deleted once that record is durable,
-   * in ascending order and with a sync after each, so the files always hold a gapless suffix of the
-   * stream. Writes that fail on a full disk are unacknowledged; they stay in memory and are retried
-   * with the same bytes at the same position. isFull() reports a full disk while the open segment
-   * still has space.
+   * write, of which a crash leaves a prefix (invariant 3 of docs/design/consensus.md); there is no
+   * intermediate state. The stream is stored in segments, each holding one or a few batches per
+   * sync. BatchFrame and LogRecord define the format, SegmentScan distinguishes torn writes from
+   * corruption, and Recovery implements startup. Compaction is also a record: it moves the start of
+   * the log past the entries that a snapshot covers. Obsolete segments are deleted once that record
+   * is durable, in ascending order and with a sync after each, so the files always hold a gapless
+   * suffix of the stream. Writes that fail on a full disk are unacknowledged; they stay in memory
+   * and are retried with the same bytes at the same position. isFull() reports a full disk while
+   * the open segment still has space.
    */
   private final Disk disk;
   private final LogSettings settings;

@@ -12,10 +12,10 @@ import java.util.concurrent.ConcurrentLinkedDeque;
  */
 final class SpareSegments {
   /*
-   * A segment becomes a spare under the same conditions under which it could be deleted (decision
-   * 0008), and each rename is durable before the next. When a spare is reused, its temporary name
-   * is durable before the first write. After a crash, each file is therefore either an unmodified
-   * old segment or has a name that recovery ignores.
+   * A segment becomes a spare under the same conditions under which it could be deleted
+   * (docs/design/storage.md#snapshots), and each rename is durable before the next. When a spare is
+   * reused, its temporary name is durable before the first write. After a crash, each file is
+   * therefore either an unmodified old segment or has a name that recovery ignores.
    */
   /**
    * Enough to cover the segments freed by one compaction and needed again soon; more would waste

@@ -26,8 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the start of a segment with one sync (decision 0091), and each state that a crash can leave
- * there. {@link CrashPointsTest} visits every operation, including those that recycle files.
+ * Tests the start of a segment with one sync (docs/design/storage.md#segments), and each state that
+ * a crash can leave there. {@link CrashPointsTest} visits every operation, including those that
+ * recycle files.
  */
 class SegmentRollTest {
   private static final LogSettings SETTINGS = Workload.SETTINGS.withSizes(32 << 10, 1800);

@@ -35,7 +35,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies certificate chains and host names by the rules of Go's {@code crypto/x509}, which etcd
- * uses. See docs/decisions/0048 for how they differ from the JDK's. Thread-safe.
+ * uses. Thread-safe.
+ *
+ * <p>The JDK's verifier would accept and reject other certificates than etcd does. It ignores a
+ * trust anchor's dates, extensions and name constraints, accepts SHA-1 signatures, requires the
+ * {@code digitalSignature} key usage, takes the common name for a host name, accepts partial
+ * wildcards, and rejects host names with an underscore.
  */
 final class ChainVerifier extends X509ExtendedTrustManager {
   private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";

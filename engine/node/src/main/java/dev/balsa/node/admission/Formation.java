@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Formation {
   /*
-   * Decision 0045. A restored member either generates the ID with the votes of a majority, or
-   * adopts it from a peer. A member that has the ID also records the data directories of that
-   * majority. A member does not adopt an ID from a peer that has recorded a different directory for
-   * its number. Any two majorities overlap, so the members of a second restore cannot form a
-   * majority under the ID of the first.
+   * A restored member either generates the ID with the votes of a majority, or adopts it from a
+   * peer. A member that has the ID also records the data directories of that majority. A member
+   * does not adopt an ID from a peer that has recorded a different directory for its number. Any
+   * two majorities overlap, so the members of a second restore cannot form a majority under the ID
+   * of the first (docs/design/membership.md#restored-clusters).
    *
    * A majority that has lost its data looks like a new cluster, and only the remaining members can
    * tell the difference. After requireAll, a member therefore admits no peer until it has heard of

@@ -34,8 +34,8 @@ public final class FileJobs {
    * A job's result is a change to the files that the state machine uses. Those are usually the
    * files of the latest snapshot, but a snapshot from another member can become the latest without
    * being restored. Results are then only pinned, until the state machine's next snapshot lists
-   * them. A crash loses them, which is harmless because the other snapshot is complete (decision
-   * 0097).
+   * them. A crash loses them, which is harmless because the other snapshot is complete
+   * (docs/design/storage.md#state-files).
    */
   private static final System.Logger LOGGER = AsyncLogger.of(FileJobs.class);
 

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides which commands may use the log space that remains on a full disk (decision 0075).
- * Confined to the consensus thread.
+ * Decides which commands may use the log space that remains on a full disk
+ * (docs/design/storage.md#full-disks). Confined to the consensus thread.
  */
 public final class DiskReserve {
   /** Periodic commands stop when this part of the reserve remains. */

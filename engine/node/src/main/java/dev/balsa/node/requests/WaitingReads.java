@@ -10,8 +10,8 @@ import java.util.PriorityQueue;
 
 /**
  * Linearizable reads that are waiting for their read index to be applied (dissertation §6.4), or
- * for an entry of a later term, which shows that nothing more can commit in theirs (decision 0090).
- * Thread-safe.
+ * for an entry of a later term, which shows that nothing more can commit in theirs
+ * (docs/design/consensus.md#linearizable-reads). Thread-safe.
  */
 public final class WaitingReads {
   private record Batch(long readIndex, long term, List<Query<?>> queries) {}

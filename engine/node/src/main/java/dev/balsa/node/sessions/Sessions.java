@@ -22,10 +22,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps a state machine so that each command of a client session is applied once and in sequence,
- * no matter how often the client sends it (dissertation §6.3). Results remain part of the state
- * until the client acknowledges them, and a duplicate command returns the stored result. An
- * out-of-order command is rejected and must be resent. {@link ClientSession} implements the client
- * side.
+ * no matter how often the client sends it (dissertation §6.3). {@link ClientSession} implements the
+ * client side.
+ *
+ * <p>After an unknown outcome, a client must resend a command that may already be in the log, and a
+ * change of leader can lose one command but keep a later one. Each command therefore has a sequence
+ * number. The next number is applied, and its result remains part of the state until the client
+ * acknowledges it. A duplicate returns the stored result. An out-of-order command is rejected and
+ * must be resent.
+ *
+ * <p>All members must make the same decisions, so the limits and the time by which sessions expire
+ * come from the commands, never from local settings or clocks. The sessions of remote clients have
+ * a separate table, so they cannot displace those of members. See docs/design/library.md#sessions.
  *
  * <p>Commands outside a session pass through unchanged. Wrap the state machines of either all
  * members of a cluster or none. Logs and snapshots written before wrapping remain readable.

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The entries that are on their way to the disk, and the work that waits for them. A leader applies
- * committed entries from here instead of waiting for its own sync (decision 0089). The consensus
- * loop adds and removes entries, so a slow state machine retains none. Thread-safe.
+ * committed entries from here instead of waiting for its own sync
+ * (docs/design/consensus.md#the-leaders-disk). The consensus loop adds and removes entries, so a
+ * slow state machine retains none. Thread-safe.
  */
 public final class UnsyncedEntries {
   private final Mailbox<SnapshotterMessage> snapshotter;

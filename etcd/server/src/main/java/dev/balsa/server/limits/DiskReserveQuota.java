@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Limits how fast each client uses the log space that remains while disks are full (decision 0075).
- * Thread-safe.
+ * Limits how fast each client uses the log space that remains while disks are full
+ * (docs/design/storage.md#full-disks). Thread-safe.
  */
 public final class DiskReserveQuota {
   /** The smallest write to the log. */

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If a write has an unknown outcome, the state does not reveal whether the key came from that
  * write or from a retry that now holds the lock. Each write therefore carries a tag, as conditions
- * that always hold, by which this member recognizes it if it is ever applied (decision 0072).
+ * that always hold, by which this member recognizes it if it is ever applied.
  */
 final class CandidateWrites implements AutoCloseable {
   private static final int DELETIONS_IN_FLIGHT_MAX = 64;

@@ -23,11 +23,16 @@ import org.jspecify.annotations.Nullable;
  * Limits the heap and direct memory that all clients of a server hold together. Thread-safe;
  * callbacks run without the lock.
  *
+ * <p>No client may exhaust the heap, or keep others from being served by holding memory that it
+ * does not use. Each connection therefore has a {@link MemoryAccount}, and whatever it holds is a
+ * {@link Reservation} in that account. A client may hold about as much as remains free, so some
+ * memory is always left for the next.
+ *
  * <p>A reservation that exceeds its client's {@link FairShare} waits. Waiting clients, and the
  * connections of each, are served round-robin. Memory is reclaimed from a connection that stalls
  * while others wait, and from the largest holders when the budget or the JVM runs out.
  * Unauthenticated connections lose their memory first, and none is reclaimed for them from
- * authenticated ones.
+ * authenticated ones. See docs/design/server.md#memory.
  */
 public final class MemoryBudget {
   /** How long a connection may stall, and another may wait, before memory is reclaimed. */

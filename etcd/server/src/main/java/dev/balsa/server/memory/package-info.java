@@ -1,4 +1,4 @@
-/** The budget for all memory that clients cause a server to hold (decision 0069). */
+/** The budget for all memory that clients cause a server to hold (docs/design/server.md#memory). */
 @NullMarked
 package dev.balsa.server.memory;
 

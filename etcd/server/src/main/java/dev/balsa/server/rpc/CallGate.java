@@ -26,10 +26,11 @@ import java.util.concurrent.TimeUnit;
  * Long-running calls fail for the same reasons. Thread-safe.
  *
  * <p>The state counts as loaded once a linearizable read has succeeded. Until then, the store may
- * lack any write, including the one that enabled authentication (decision 0047).
+ * lack any write, including the one that enabled authentication
+ * (docs/design/server.md#unavailable-members).
  *
  * <p>The gate also steers gRPC clients to other members while this one is starting, is unavailable
- * or is stopping (decision 0080).
+ * or is stopping (docs/design/server.md#unavailable-members).
  */
 public final class CallGate implements Interceptor, AutoCloseable {
   private static final ApiError LEARNER =

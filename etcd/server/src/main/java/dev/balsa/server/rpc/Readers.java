@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The threads on which the server runs reads that are long or need the disk (decision 0099).
- * Thread-safe.
+ * The threads on which the server runs reads that are long or need the disk
+ * (docs/design/server.md#reads). Thread-safe.
  */
 public final class Readers {
   final WorkerPool pool;

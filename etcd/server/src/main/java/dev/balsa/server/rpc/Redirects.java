@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Remembers the calls that an unavailable member has redirected. A call that returns on a new
  * connection comes from a client that has no better endpoint, and is then served as etcd would
- * serve it (decision 0080). Thread-safe.
+ * serve it (docs/design/server.md#unavailable-members). Thread-safe.
  */
 final class Redirects {
   /**

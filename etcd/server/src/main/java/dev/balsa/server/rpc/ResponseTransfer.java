@@ -23,9 +23,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a large response, or the messages of a stream, in pieces (decision 0071). A piece is
- * encoded off the event loop, directly into the buffer that the transport writes, and only after
- * the previous piece has been written. A client that stops reading therefore holds one piece.
+ * Sends a large response, or the messages of a stream, in pieces (docs/design/server.md#reads). A
+ * piece is encoded off the event loop, directly into the buffer that the transport writes, and only
+ * after the previous piece has been written. A client that stops reading therefore holds one piece.
  * Thread-safe.
  */
 final class ResponseTransfer {

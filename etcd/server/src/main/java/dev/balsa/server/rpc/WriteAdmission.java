@@ -15,10 +15,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays proposals instead of letting them fill the node's queue (decision 0073). The writes of
- * clients share one {@link WriteWindow}. Logins, session keepalives and the server's own requests
- * have another, so they never wait for those writes. Together the windows take only a part of the
- * node's queue, which leaves room for ticks and lease renewals. Thread-safe.
+ * Delays proposals instead of letting them fill the node's queue (docs/design/server.md#writes).
+ * The writes of clients share one {@link WriteWindow}. Logins, session keepalives and the server's
+ * own requests have another, so they never wait for those writes. Together the windows take only a
+ * part of the node's queue, which leaves room for ticks and lease renewals. Thread-safe.
  */
 final class WriteAdmission {
   private static final int PRIORITY_WINDOW_BYTES = 64 << 10;

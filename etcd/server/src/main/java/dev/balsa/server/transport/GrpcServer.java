@@ -16,7 +16,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Serves gRPC on the client port's HTTP/2 connections (decision 0029). Thread-safe. */
+/**
+ * Serves gRPC on the client port's HTTP/2 connections (docs/design/server.md#a-request).
+ * Thread-safe.
+ */
 public final class GrpcServer implements AutoCloseable {
 
   /**

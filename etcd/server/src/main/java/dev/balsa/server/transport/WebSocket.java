@@ -35,8 +35,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries a bidirectional JSON stream over WebSocket, with one message per line (decision 0079).
- * The socket is read only while the call wants a request. Confined to the connection's event loop.
+ * Carries a bidirectional JSON stream over WebSocket, with one message per line. The socket is read
+ * only while the call wants a request. Confined to the connection's event loop.
  */
 final class WebSocket extends ChannelInboundHandlerAdapter {
   /** The limit on a client's message, which is received before memory is reserved for it. */

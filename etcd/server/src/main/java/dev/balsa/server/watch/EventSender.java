@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 /**
  * Writes the events of one {@code Watch} call, holding one batch at a time. The parts of a large
  * revision become fragments if the watcher allows them, and otherwise consecutive pieces of one
- * message. A gRPC message starts with its length, so that revision is read twice (decision 0072).
+ * message. A gRPC message starts with its length, so that revision is read twice.
  */
 final class EventSender {
   /** Larger gRPC messages stay reserved until the socket has accepted them. */

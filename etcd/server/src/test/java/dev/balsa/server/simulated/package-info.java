@@ -1,4 +1,7 @@
-/** The server's methods on the simulator's members, with seeded faults (decision 0086). */
+/**
+ * The server's methods on the simulator's members, with seeded faults
+ * (docs/design/testing.md#the-server).
+ */
 @NullMarked
 package dev.balsa.server.simulated;
 

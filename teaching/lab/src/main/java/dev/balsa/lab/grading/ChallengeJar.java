@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replays solutions on the weakened core in {@code challenges.jar}. The jar is built with the page
- * when the first link needs it, and gets an isolated class loader (decision 0049). Thread-safe.
+ * when the first link needs it, and gets an isolated class loader. Thread-safe.
  */
 public final class ChallengeJar implements ChallengeReplay {
   /** The launcher sets this to the path of the jar. */

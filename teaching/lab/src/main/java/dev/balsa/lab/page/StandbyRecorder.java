@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records a lab whose nodes were started manually. Each such node has one instance. The instance
  * that holds the recording's lock records all nodes, and another takes over when its process exits
- * or is killed (decision 0053). Thread-safe.
+ * or is killed. Thread-safe.
  */
 public final class StandbyRecorder implements AutoCloseable {
   private final long node;

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds steps 2a, 2b and 2c in a run. Every exit of a leader is an attempt at 2b and 2c, and the
  * best attempt counts. Each check requires only that something happened, so later events can
- * complete a step but never undo one. See decision 0052.
+ * complete a step but never undo one. A check that fails incorrectly can cost a student hours,
+ * whereas a lenient one does little harm.
  */
 final class Exercise {
   private final List<Moment> moments;

@@ -10,7 +10,7 @@ import java.util.Set;
 
 /**
  * Only a leader applies entries that are not on its own disk, and neither a committed configuration
- * nor a snapshot that it takes is among them (rule 4 of docs/internals/design.md). {@link
+ * nor a snapshot that it takes is among them (invariant 4 of docs/design/consensus.md). {@link
  * CommittedOnMajority} checks that the entries are durable elsewhere.
  */
 final class CommitIsDurable implements Property {

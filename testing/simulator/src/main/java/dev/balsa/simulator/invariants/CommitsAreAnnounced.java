@@ -12,8 +12,8 @@ import java.util.Map;
 
 /**
  * A leader announces commits to each member that has been sent the whole log: within a millisecond,
- * or in the same turn if a client of that member is waiting (docs/internals/life-of-a-write.md). A
- * durable index that covers the client's entry replaces the second announcement.
+ * or in the same turn if a client of that member is waiting (docs/design/consensus.md#replication).
+ * A durable index that covers the client's entry replaces the second announcement.
  */
 final class CommitsAreAnnounced implements Property {
   /*

@@ -10,7 +10,7 @@ import java.util.Map;
 /**
  * Only entries of the leader's current term are committed by counting replicas (§5.4.2, Figure 8),
  * so the commit index always advances to such an entry. This also applies to a follower that counts
- * its own disk and the leader's (decision 0090).
+ * its own disk and the leader's (docs/design/consensus.md#commits-at-a-follower).
  */
 final class CommitsOwnTerm implements Property {
   private final ObservedCluster cluster;

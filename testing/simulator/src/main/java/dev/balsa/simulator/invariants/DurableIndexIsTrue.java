@@ -4,7 +4,8 @@ import dev.balsa.core.Message;
 
 /**
  * A leader sends a durable index only if its disk has that entry, and only to a follower with which
- * it forms a quorum, because that follower then commits without the leader (decision 0090).
+ * it forms a quorum, because that follower then commits without the leader
+ * (docs/design/consensus.md#commits-at-a-follower).
  */
 final class DurableIndexIsTrue implements Property {
   private final ObservedCluster cluster;

@@ -14,7 +14,7 @@ import java.util.Map;
  * Unless it uses a lease, a leader serves a read only after a majority, including itself, has
  * acknowledged a round of its term that started after the request (dissertation §6.4). Otherwise
  * the read could miss the commits of a newer leader. A follower that forwards a read in the
- * leader's term confirms it without a round (decision 0088).
+ * leader's term confirms it without a round (docs/design/consensus.md#linearizable-reads).
  */
 final class ReadsAreConfirmed implements Property {
   /*

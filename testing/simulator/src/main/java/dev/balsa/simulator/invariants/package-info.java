@@ -19,7 +19,7 @@
  * <tr><td>committed entries are durable on a majority, and stay there</td><td>§5.3,
  * §5.4</td><td>CommittedOnMajority</td></tr>
  * <tr><td>only a leader applies beyond its durable log, and no configuration or snapshot is
- * there</td><td>rule 4 of docs/internals/design.md</td><td>CommitIsDurable</td></tr>
+ * there</td><td>invariant 4 of docs/design/consensus.md</td><td>CommitIsDurable</td></tr>
  * <tr><td>entries are applied once, in order</td><td>§5.3</td><td>AppliedOnce</td></tr>
  * <tr><td>each term begins with an election</td><td>§5.1</td><td>TermsBeginWithElections</td></tr>
  * <tr><td>a higher term is adopted</td><td>§5.1</td><td>EntersHigherTerms</td></tr>
@@ -32,14 +32,15 @@
  * <tr><td>a leader starts with a no-op entry</td><td>§8</td><td>LeaderBeginsWithNoOp</td></tr>
  * <tr><td>a leader counts replicas only for its own term</td><td>§5.4.2</td><td>CommitsOwnTerm</td></tr>
  * <tr><td>commits are announced within a millisecond, or immediately if a client is
- *     waiting</td><td>docs/internals/life-of-a-write.md</td><td>CommitsAreAnnounced</td></tr>
+ *     waiting</td><td>docs/design/consensus.md#replication</td><td>CommitsAreAnnounced</td></tr>
  * <tr><td>a follower adopts the leader's commit index</td><td>Figure 2, AppendEntries, receiver
  * 5</td><td>FollowerCommits</td></tr>
  * <tr><td>a leader backtracks by term, not by entry</td><td>§5.3</td><td>BacktracksByTerm</td></tr>
  * <tr><td>no entry is sent twice without a fault</td><td>dissertation
  * §10.2.2</td><td>EntriesAreSentOnce</td></tr>
- * <tr><td>no snapshot chunk is sent twice without a fault</td><td>decision
- * 0006</td><td>machine.SnapshotResendCheck</td></tr>
+ * <tr><td>no snapshot chunk is sent twice without a fault</td><td>
+ * docs/design/storage.md#snapshot-transfers
+ * </td><td>machine.SnapshotResendCheck</td></tr>
  * <tr><td>a leader does not backtrack below acknowledged entries</td><td>Figure 2, Leaders:
  * nextIndex</td><td>StaysAboveAcknowledged</td></tr>
  * <tr><td>a snapshot is sent once, to a member that needs
@@ -64,8 +65,9 @@
  * §4.2.2</td><td>OnlyVotersCampaign</td></tr>
  * <tr><td>a leader without a vote steps down</td><td>dissertation
  * §4.2.2</td><td>DemotedLeaderStepsDown</td></tr>
- * <tr><td>only removed members are notified of removal</td><td>decision
- * 0009</td><td>RemovalNoticeIsValid</td></tr>
+ * <tr><td>only removed members are notified of removal</td><td>
+ * docs/design/membership.md#changing-the-members
+ * </td><td>RemovalNoticeIsValid</td></tr>
  * <tr><td>a removed member does not disrupt the cluster</td><td>dissertation
  * §4.2.3</td><td>RemovedMemberDoesNotDisrupt</td></tr>
  * <tr><td>a snapshot has the configuration of its last entry</td><td>§7</td><td>SnapshotConfiguration</td></tr>
@@ -77,13 +79,18 @@
  *     corrupted</td><td>IntactCopyRemains</td></tr>
  * <tr><td>a corrupt member does not participate</td><td>rule
  * D3</td><td>CorruptMemberIsFenced</td></tr>
- * <tr><td>no result depends on files</td><td>decision 0095</td><td>machine.ModelStore</td></tr>
- * <tr><td>listed files are durable; a list is complete</td><td>decision
- * 0097</td><td>machine.StateFileCheck</td></tr>
- * <tr><td>a corrupt table is repaired under the same ID</td><td>decision
- * 0098</td><td>faults.TableCorruptions</td></tr>
- * <tr><td>a backup restores a state that the cluster had</td><td>decision
- * 0034</td><td>faults.LiveBackups</td></tr>
+ * <tr><td>no result depends on files</td><td>
+ * docs/design/store.md#invariants
+ * </td><td>machine.ModelStore</td></tr>
+ * <tr><td>listed files are durable; a list is complete</td><td>
+ * docs/design/storage.md#state-files
+ * </td><td>machine.StateFileCheck</td></tr>
+ * <tr><td>a corrupt table is repaired under the same ID</td><td>
+ * docs/design/store.md#repair
+ * </td><td>faults.TableCorruptions</td></tr>
+ * <tr><td>a backup restores a state that the cluster had</td><td>
+ * docs/design/storage.md#backups
+ * </td><td>faults.LiveBackups</td></tr>
  * <tr><td>the cluster level never decreases</td><td>cluster levels</td><td>LevelNeverDecreases</td></tr>
  * <tr><td>every member supports a raised level</td><td>cluster levels</td><td>RaiseIsSupported</td></tr>
  * <tr><td>no data is above the cluster level</td><td>cluster levels</td><td>WritesAtClusterLevel</td></tr>

@@ -8,7 +8,10 @@ import dev.balsa.simulator.marks.SimMarks;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Scenarios in which a leader does not wait for its own disk (decision 0089). */
+/**
+ * Scenarios in which a leader does not wait for its own disk
+ * (docs/design/consensus.md#the-leaders-disk).
+ */
 class LeaderDiskStoriesTest {
   /** Holds the leader's next sync, completes three writes meanwhile, and returns the leader. */
   private static long writeAheadOfDisk(Scenario s, double timeouts) {
