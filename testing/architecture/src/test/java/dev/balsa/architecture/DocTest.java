@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,6 +25,12 @@ final class DocTest {
       Pattern.compile("\\]\\((?![a-z][a-z0-9+.-]*:)([^()\\s#]+)[^()\\n]*\\)");
   private static final Pattern CODE = Pattern.compile("(?ms)^\\s*```.*?^\\s*```\\s*?$|`[^`\\n]+`");
   private static final Pattern TEST = Pattern.compile("`(?:\\w+ )?([A-Z]\\w*Test)\\b");
+  private static final Path DESIGN = ROOT.resolve("docs/design");
+  private static final int DESIGN_WORDS_MAX = 16_000;
+  private static final Pattern CHAPTER_REFERENCE = Pattern.compile("docs/design/[\\w.#-]*\\w");
+  private static final Pattern SECTION_LINK =
+      Pattern.compile("\\]\\(((?:[\\w./-]+\\.md)?#[\\w-]+)\\)");
+  private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
 
   @Test
   void relativeLinksResolve() throws IOException {
@@ -41,6 +49,52 @@ final class DocTest {
         ```
         """;
     assertThat(brokenLinks(ROOT.resolve("docs/a.md"), text)).containsExactly("no/c.svg");
+  }
+
+  @Test
+  void commentsReferToExistingChaptersAndSections() throws IOException {
+    List<Path> sources = files(Modules.ALL.stream().map(each -> each + "/src").toList(), ".java");
+    int references = 0;
+    for (Path source : sources) {
+      for (MatchResult reference :
+          CHAPTER_REFERENCE.matcher(Files.readString(source)).results().toList()) {
+        references++;
+        assertThat(resolves(ROOT.resolve("README.md"), reference.group()))
+            .as("%s in %s", reference.group(), source)
+            .isTrue();
+      }
+    }
+    assertThat(references).isGreaterThan(20);
+  }
+
+  @Test
+  void linksToAndFromChaptersNameExistingSections() throws IOException {
+    for (Path page : pages()) {
+      for (MatchResult link : SECTION_LINK.matcher(Files.readString(page)).results().toList()) {
+        String target = link.group(1);
+        if (page.startsWith(DESIGN) || target.contains("design/")) {
+          assertThat(resolves(page, target)).as("%s in %s", target, page).isTrue();
+        }
+      }
+    }
+  }
+
+  @Test
+  void aMissingChapterOrSectionIsReported() throws IOException {
+    Path page = DESIGN.resolve("store.md");
+    assertThat(resolves(page, "#spills")).isTrue();
+    assertThat(resolves(page, "consensus.md#the-leaders-disk")).isTrue();
+    assertThat(resolves(page, "consensus.md#spills")).isFalse();
+    assertThat(resolves(page, "missing.md")).isFalse();
+  }
+
+  @Test
+  void chaptersStayWithinTheWordLimit() throws IOException {
+    int words = 0;
+    for (Path chapter : files(List.of("docs/design"), ".md")) {
+      words += Files.readString(chapter).split("\\s+").length;
+    }
+    assertThat(words).as("words in the design chapters").isBetween(1, DESIGN_WORDS_MAX);
   }
 
   @Test
@@ -71,6 +125,22 @@ final class DocTest {
             .start();
     assertThat(check.getInputStream()).asString(UTF_8).isEmpty();
     assertThat(check.waitFor()).isZero();
+  }
+
+  /** Returns whether a link on a page leads to an existing file and, if it names one, section. */
+  private static boolean resolves(Path page, String link) throws IOException {
+    String[] parts = link.split("#", 2);
+    Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
+    if (!Files.isRegularFile(target)) {
+      return false;
+    }
+    return parts.length == 1
+        || HEADING
+            .matcher(Files.readString(target))
+            .results()
+            .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
+            .map(title -> title.replaceAll("[^\\w -]", "").replace(' ', '-'))
+            .anyMatch(parts[1]::equals);
   }
 
   private static List<String> brokenLinks(Path page, String text) {
