@@ -26,6 +26,9 @@ public final class ServerLog extends Handler {
   private static final System.Logger LOG = AsyncLogger.of(ServerLog.class);
   private static final Logger BALSA = Logger.getLogger("dev.balsa");
 
+  /** Restricted, because an untrusted client can make Netty log a line for each frame. */
+  private static final Logger HTTP2 = Logger.getLogger("io.netty.handler.codec.http2");
+
   private static final long FLUSH_MILLIS_MAX = 200;
 
   private final List<PrintStream> outputs = new ArrayList<>();
@@ -86,6 +89,7 @@ public final class ServerLog extends Handler {
     // Debug output from libraries would expose client tokens and passwords.
     root.setLevel(level.equals(Level.FINE) ? Level.INFO : level);
     BALSA.setLevel(level);
+ HTTP2.setLevel(Level.SEVERE);
   }
 
   private PrintStream open(Path file) throws IOException {

@@ -160,7 +160,9 @@ public final class AppliedFiles {
     }
     CorruptFileException error = ended.readError();
     // Later merges avoid a damaged input, so it does not prolong a pause.
-    readError = error != null && (task == spill || !uses(error.name())) ? error : null;
+    if (!rebuilds.containsValue(task.job())) {
+      readError = error != null && (task == spill || !uses(error.name())) ? error : null;
+    }
     if (result != null) {
       unused.add(new Result(task.job(), result));
     } else if (task == spill) {
@@ -367,11 +369,24 @@ public final class AppliedFiles {
   /**
    * Checks that a pause can end.
    *
-   * @throws CorruptFileException if the applier waits for jobs that cannot read their files
+   * @throws CorruptFileException if the applier waits for jobs that cannot read their files, or
+   *     that cannot start because of a damaged one
    */
   public void checkPause() {
-    if (readError != null && isPaused() && mustPause()) {
+    if (!isPaused() || !mustPause()) {
+      return;
+    }
+    if (readError != null) {
       throw readError;
+    }
+    boolean isIdle =
+        spill == null
+            && retryNanos == NEVER
+            && jobs.stream().allMatch(started -> rebuilds.containsValue(started.job()));
+    for (CorruptFileException error : directory.corruptFiles()) {
+      if (isIdle && uses(error.name())) {
+        throw error;
+      }
     }
   }
 

@@ -30,7 +30,9 @@ final class IncomingSnapshots {
   /** The number of silence intervals after which files that did not fit are tried again. */
   private static final int SILENCES_PER_RETRY = 60;
 
-  private record Source(long from, SnapshotMeta meta, SnapshotSizes sizes) {}
+  private static final int DISCARDS_PER_RETRY = 4;
+
+ private record Source(long from, SnapshotMeta meta, SnapshotSizes sizes) {}
 
   private final SegmentedLog log;
   private final Snapshots snapshots;
@@ -40,6 +42,7 @@ final class IncomingSnapshots {
   private @Nullable Source source;
   private @Nullable IncomingTransfer transfer;
   private long lastChunkNanos;
+ private int discards;
 
   /** The free space that ends the wait after a snapshot with files did not fit, or 0. */
   private long neededBytes;
@@ -102,13 +105,13 @@ final class IncomingSnapshots {
     }
   }
 
-  /** Returns whether a recent offer did not fit, and it is too early to ask for another. */
-  boolean lackedSpace(long nowNanos) {
+  /** Returns whether recent offers did not fit or were corrupt, and it is too early to ask again. */
+ boolean hasFailed(long nowNanos) {
     return nowNanos < retryNanos;
   }
 
   private boolean waitsForSpace(long nowNanos) throws IOException {
-    return neededBytes > 0 && lackedSpace(nowNanos) && snapshots.freeBytes() < neededBytes;
+    return neededBytes > 0 && hasFailed(nowNanos) && snapshots.freeBytes() < neededBytes;
   }
 
   private void diskFull(Source offered, DiskFullException full, long nowNanos) throws IOException {
@@ -176,7 +179,8 @@ final class IncomingSnapshots {
             index, chunkEnd, into.presentBytes(), into.wanted(), false);
       }
       into.commit();
-      ended(current, into, true);
+ discards = 0;
+ ended(current, into, true);
       return durable(current);
     } catch (CorruptSnapshotException corrupt) {
       LOGGER.log(
@@ -184,6 +188,10 @@ final class IncomingSnapshots {
           "discarded the snapshot of entry %d from member %d: %s: %s"
               .formatted(index, current.from(), corrupt.file(), corrupt.why()));
       ended(current, into, false);
+      // If it keeps happening, this member's disk is probably at fault.
+      if (++discards % DISCARDS_PER_RETRY == 0) {
+        retryNanos = lastChunkNanos + SILENCES_PER_RETRY * silenceNanos;
+      }
       // This makes the sender start over.
       return new SnapshotChunkResponse(index, 0, 0, List.of(), false);
     }

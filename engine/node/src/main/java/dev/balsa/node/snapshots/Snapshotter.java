@@ -353,7 +353,7 @@ public final class Snapshotter implements Agent {
       boolean canSend =
           response.canSendSnapshot()
               && !source.isPaused(nowNanos)
-              && !receiving.lackedSpace(nowNanos);
+              && !receiving.hasFailed(nowNanos);
       applier.add(new ApplierMessage.SourceAnswered(from, canSend));
     } else {
       jobs.answered(from, response, nowNanos);

@@ -357,15 +357,15 @@ class StateFilesClusterTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void memberAppliesEntriesIfTheSnapshotForItsRepairDoesNotArrive(boolean isDiskFull)
+  @ValueSource(strings = {"lost chunks", "full disk", "failing reads"})
+  void memberAppliesEntriesIfTheSnapshotForItsRepairDoesNotArrive(String fault)
       throws IOException {
     start(3, LIMITS);
     write(6);
     Member follower = cluster.follower();
-    if (isDiskFull) {
-      follower.disk().fullForStateFiles = true;
-    } else {
+    follower.disk().fullForStateFiles = fault.equals("full disk");
+    follower.disk().stateFilesUnreadable = fault.equals("failing reads");
+    if (fault.equals("lost chunks")) {
       cluster.network.lose(SnapshotChunk.class::isInstance);
     }
     corrupt(firstFile(follower));
@@ -376,6 +376,7 @@ class StateFilesClusterTest {
     cluster.until("it applies the entry", () -> follower.node().status().appliedIndex() == index);
     assertThat(follower.node().status().repairing()).isTrue();
     follower.disk().fullForStateFiles = false;
+    follower.disk().stateFilesUnreadable = false;
     cluster.network.heal();
     awaitRepair(follower);
   }

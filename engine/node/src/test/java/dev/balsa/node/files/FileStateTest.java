@@ -354,4 +354,27 @@ class FileStateTest {
     restart();
     assertThat(member().failure()).hasMessageContaining("does not support");
   }
+
+
+  @Test
+  void aPauseThatOnlyAMergeOfUnreadableFilesCouldEndIsAStall() {
+    machines =
+        () ->
+            new FileMachine() {
+              @Override
+              public synchronized Need need() {
+                return list().files().size() >= 2 ? Need.PAUSE : super.need();
+              }
+            };
+    restart();
+    commit(2 * FileMachine.SPILL_COMMANDS);
+    cluster.advance(100);
+    member().disk().stateFilesUnreadable = true;
+    var unused = propose();
+    assertThatThrownBy(machine()::applied).isInstanceOf(CorruptFileException.class);
+    cluster.advance(3_000);
+    assertThat(member().node().status().paused()).isTrue();
+    assertThat(Objects.requireNonNull(member().node().status().repair()).isStalled()).isTrue();
+  }
+
 }

@@ -2,6 +2,7 @@ package dev.balsa.server.transport;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.etcd.rpc.PutRequest;
 import dev.balsa.server.TestServer;
@@ -17,6 +18,8 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.EOFException;
+import dev.balsa.server.GrpcTestServer;
 import java.net.Socket;
 import java.net.SocketException;
 import java.util.Map;
@@ -246,4 +249,39 @@ class GrpcProtocolTest {
       assertDisconnects(served, client, repeated(10_000, ping));
     }
   }
+
+
+  /** grpc-go measures the bandwidth with one ping per round trip for as long as data arrives. */
+  @Test
+  void pingsDuringALongResponseAreNoFlood() throws IOException {
+    ServerSettings settings = TestSettings.SERVER.with(new GrpcSettings(100, 3_600_000, 0, 0));
+    try (GrpcTestServer port = new GrpcTestServer(new TestServer(settings));
+        RawHttp2 client = new RawHttp2(port.served)) {
+      port.put("k", 10_000);
+      client.send(RawHttp2.SETTINGS, 0, 0, new byte[] {0, 4, 0, 0, 0, 100}); // a window of 100 bytes
+      client.open(1, "KV/Range");
+      client.data(1, GrpcTestServer.ALL);
+      for (int roundTrip = 0; roundTrip < 10; roundTrip++) {
+        client.await(RawHttp2.DATA, 1);
+        assertThat(client.sync()).noneMatch(frame -> frame.type() == RawHttp2.GOAWAY);
+        client.send(RawHttp2.WINDOW_UPDATE, 0, 1, new byte[] {0, 0, 0, 100});
+      }
+    }
+  }
+
+  /** Netty buffers each change of the HPACK table until it sends the next header. */
+  @Test
+  void slowFloodOfTableSizesEndsTheConnection() throws IOException {
+    try (TestServer served = new TestServer();
+        RawHttp2 client = new RawHttp2(served)) {
+      assertThatThrownBy(() -> {
+            for (int i = 0; i < 100; i++) {
+              client.send(RawHttp2.SETTINGS, 0, 0, new byte[] {0, 1, 0, 0, (byte) (i % 2), 0});
+              client.sync();
+            }
+          })
+          .isInstanceOfAny(EOFException.class, SocketException.class);
+    }
+  }
+
 }
