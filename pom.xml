@@ -120,6 +120,7 @@
     <version.protobuf>4.36.1</version.protobuf>
     <!-- Generated classes load on their own protobuf version and on later ones, and applications choose it. -->
     <version.protobuf-oldest>3.25.8</version.protobuf-oldest>
+    <version.record-builder>49</version.record-builder>
     <version.snakeyaml>3.2</version.snakeyaml>
     <version.shedlock>6.9.2</version.shedlock>
     <!-- The Spring modules are compiled against the versions of Spring Boot 3.5, and also tested against those of 4. -->
@@ -231,6 +232,12 @@
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${version.jspecify}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.soabase.record-builder</groupId>
+        <artifactId>record-builder-core</artifactId>
+        <version>${version.record-builder}</version>
+        <scope>provided</scope>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

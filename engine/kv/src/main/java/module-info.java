@@ -1,6 +1,8 @@
 /** The replicated key-value state machine. */
 @SuppressWarnings("module") // the targets of qualified exports are compiled later
 module dev.balsa.kv {
+  requires static io.soabase.recordbuilder.core;
+  requires static java.compiler; // for @Generated
   requires static org.jspecify;
   requires transitive dev.balsa.node;
 

@@ -1,6 +1,8 @@
 /** A Raft node for applications that supply their own state machine. */
 @SuppressWarnings("module") // the targets of qualified exports are compiled later
 module dev.balsa.node {
+  requires static io.soabase.recordbuilder.core;
+  requires static java.compiler; // for @Generated
   requires static org.jspecify;
   requires transitive dev.balsa.log;
 

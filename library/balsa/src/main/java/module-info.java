@@ -1,6 +1,8 @@
 /** The embedded library: replicated data structures, coordination recipes and state machines. */
 @SuppressWarnings("module") // dev.balsa.client is built later.
 module dev.balsa {
+  requires static io.soabase.recordbuilder.core;
+  requires static java.compiler; // for @Generated
   requires static transitive org.jspecify;
   requires dev.balsa.kv;
   requires dev.balsa.net;
