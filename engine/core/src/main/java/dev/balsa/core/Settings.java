@@ -45,8 +45,17 @@ public record Settings(
 
   /** The default settings, which suit a single data center. */
   public static final Settings DEFAULT =
-      new Settings(400, 80, 1536 * KIB, MIB, 8 * MIB, 64 * MIB, 64 * MIB, 100_000)
-          .withUnsyncedBytes(8 * MIB);
+      new Settings(
+          /* electionTimeoutMillis= */ 400,
+          /* heartbeatMillis= */ 80,
+          /* commandBytesMax= */ 1536 * KIB,
+          /* appendBytesMax= */ MIB,
+          /* windowBytesMax= */ 8 * MIB,
+          /* uncommittedBytesMax= */ 64 * MIB,
+          /* recentBytesMax= */ 64 * MIB,
+          /* readsMax= */ 100_000,
+          PRIORITY_MAX,
+          /* unsyncedBytesMax= */ 8 * MIB);
 
   /**
    * Validates the settings.

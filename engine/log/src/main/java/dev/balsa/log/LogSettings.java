@@ -41,9 +41,6 @@ public record LogSettings(
   /** Maximum value of {@code snapshotChunkBytes}. */
   public static final int SNAPSHOT_CHUNK_BYTES_MAX = 1 << 20;
 
-  /** Default value of {@code snapshotChunkBytes}. */
-  public static final int SNAPSHOT_CHUNK_BYTES_DEFAULT = 64 << 10;
-
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
   private static final long GIB = 1 << 30;
@@ -51,7 +48,14 @@ public record LogSettings(
   /**
    * The defaults: 16 MiB segments, which take about 10 ms to create, and payloads of up to 8 MiB.
    */
-  public static final LogSettings DEFAULT = new LogSettings(16 * MIB, 8 * MIB, MIB, 32 * MIB, 0);
+  public static final LogSettings DEFAULT =
+      new LogSettings(
+          /* segmentBytes= */ 16 * MIB,
+          /* recordBytesMax= */ 8 * MIB,
+          /* batchBytesMax= */ MIB,
+          /* tailBytesMax= */ 32 * MIB,
+          /* owner= */ 0,
+          /* snapshotChunkBytes= */ 64 * KIB);
 
   /**
    * Validates the settings.
@@ -72,18 +76,6 @@ public record LogSettings(
         snapshotChunkBytes,
         SNAPSHOT_CHUNK_BYTES_MIN,
         SNAPSHOT_CHUNK_BYTES_MAX);
-  }
-
-  /** Creates settings with the default snapshot chunk size. */
-  public LogSettings(
-      int segmentBytes, int recordBytesMax, int batchBytesMax, long tailBytesMax, long owner) {
-    this(
-        segmentBytes,
-        recordBytesMax,
-        batchBytesMax,
-        tailBytesMax,
-        owner,
-        SNAPSHOT_CHUNK_BYTES_DEFAULT);
   }
 
   /** Returns a copy with the given segment size and maximum payload size. */

@@ -12,16 +12,17 @@ import org.junit.jupiter.api.Test;
 class LogSettingsTest {
   @Test
   void rejectsValuesOutOfRange() {
-    assertRejected(() -> new LogSettings(2048, 1, 512, 0, 0), "segmentBytes is 2048");
-    assertRejected(() -> new LogSettings(5000, 1, 512, 0, 0), "multiple of 512");
-    assertRejected(() -> new LogSettings((1 << 30) + 512, 1, 512, 0, 0), "from 4096 to 1073741824");
-    assertRejected(() -> new LogSettings(4096, 0, 512, 0, 0), "recordBytesMax is 0");
-    assertRejected(() -> new LogSettings(4096, 2961, 512, 0, 0), "from 1 to 2960");
-    assertRejected(() -> new LogSettings(4096, 1, 511, 0, 0), "batchBytesMax is 511");
-    assertRejected(() -> new LogSettings(4096, 1, 512, -1, 0), "tailBytesMax is -1");
+    assertRejected(() -> new LogSettings(2048, 1, 512, 0, 0, 64 << 10), "segmentBytes is 2048");
+    assertRejected(() -> new LogSettings(5000, 1, 512, 0, 0, 64 << 10), "multiple of 512");
+    assertRejected(
+        () -> new LogSettings((1 << 30) + 512, 1, 512, 0, 0, 64 << 10), "from 4096 to 1073741824");
+    assertRejected(() -> new LogSettings(4096, 0, 512, 0, 0, 64 << 10), "recordBytesMax is 0");
+    assertRejected(() -> new LogSettings(4096, 2961, 512, 0, 0, 64 << 10), "from 1 to 2960");
+    assertRejected(() -> new LogSettings(4096, 1, 511, 0, 0, 64 << 10), "batchBytesMax is 511");
+    assertRejected(() -> new LogSettings(4096, 1, 512, -1, 0, 64 << 10), "tailBytesMax is -1");
     assertRejected(
         () -> LogSettings.DEFAULT.withSnapshotChunkBytes(511), "snapshotChunkBytes is 511");
-    assertThat(new LogSettings(4096, 2960, 512, 0, -1).recordBytesMax()).isEqualTo(2960);
+    assertThat(new LogSettings(4096, 2960, 512, 0, -1, 64 << 10).recordBytesMax()).isEqualTo(2960);
   }
 
   @Test

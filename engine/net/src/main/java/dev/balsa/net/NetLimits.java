@@ -7,7 +7,14 @@ import dev.balsa.core.Check;
  * IllegalArgumentException} if a value is out of range.
  */
 public record NetLimits(Sizes sizes, Timeouts timeouts, Retries retries, Handshakes handshakes) {
+  /** The smallest frame size or message size that a peer may announce. */
   public static final int FRAME_BYTES_MIN = 1 << 10;
+
+  /**
+   * The maximum size of a frame body. Larger messages are fragmented, and small messages may be
+   * sent between the fragments.
+   */
+  public static final int FRAME_BYTES_MAX = 64 << 10;
 
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
@@ -16,29 +23,36 @@ public record NetLimits(Sizes sizes, Timeouts timeouts, Retries retries, Handsha
   /** The defaults, which suit a single data center or a single machine. */
   public static final NetLimits DEFAULT =
       new NetLimits(
-          new Sizes(64 * KIB, 8 * MIB, 32 * MIB, MIB),
-          new Timeouts(10, 1000, 5000, 500, 3000, 2000),
-          new Retries(50, 1000, 5000),
-          new Handshakes(64, 16));
+          new Sizes(
+              /* messageBytesMax= */ 8 * MIB,
+              /* bulkBytesMax= */ 32 * MIB,
+              /* urgentBytesMax= */ MIB),
+          new Timeouts(
+              /* overtakeMillis= */ 10,
+              /* connectMillis= */ 1000,
+              /* handshakeMillis= */ 5000,
+              /* pingMillis= */ 500,
+              /* idleMillis= */ 3000,
+              /* closeMillis= */ 2000),
+          new Retries(
+              /* reconnectMillisMin= */ 50,
+              /* reconnectMillisMax= */ 1000,
+              /* rejectedRetryMillis= */ 5000),
+          new Handshakes(/* handshakesMax= */ 64, /* handshakesPerAddressMax= */ 16));
 
   /**
-   * Size limits for frames, messages, and send queues.
+   * Size limits for messages and send queues.
    *
-   * @param frameBytesMax the maximum size of a frame body; larger messages are fragmented, and
-   *     small messages may be sent between the fragments; 1 KiB to 16 MiB; the default is 64 KiB
-   * @param messageBytesMax the maximum message size; {@code frameBytesMax} to 256 MiB; the default
-   *     is 8 MiB
+   * @param messageBytesMax the maximum message size; 64 KiB to 256 MiB; the default is 8 MiB
    * @param bulkBytesMax the per-member queue limit for messages with payloads, beyond which they
    *     are dropped; {@code messageBytesMax} to 4 GiB; the default is 32 MiB
    * @param urgentBytesMax the per-member queue limit for messages without payloads (heartbeats,
    *     votes, responses); 4 KiB to 1 GiB; the default is 1 MiB
    */
-  public record Sizes(
-      int frameBytesMax, int messageBytesMax, long bulkBytesMax, long urgentBytesMax) {
+  public record Sizes(int messageBytesMax, long bulkBytesMax, long urgentBytesMax) {
     /** Validates the ranges. */
     public Sizes {
-      Check.range("frameBytesMax", frameBytesMax, FRAME_BYTES_MIN, 16 * MIB);
-      Check.range("messageBytesMax", messageBytesMax, frameBytesMax, 256 * MIB);
+      Check.range("messageBytesMax", messageBytesMax, FRAME_BYTES_MAX, 256 * MIB);
       Check.range("bulkBytesMax", bulkBytesMax, messageBytesMax, 4 * GIB);
       Check.range("urgentBytesMax", urgentBytesMax, 4 * KIB, GIB);
     }
@@ -113,8 +127,7 @@ public record NetLimits(Sizes sizes, Timeouts timeouts, Retries retries, Handsha
 
   /** Returns a copy with the given maximum sizes of a message and of the queued bulk messages. */
   public NetLimits withMessageBytes(int messageBytesMax, long bulkBytesMax) {
-    Sizes changed =
-        new Sizes(sizes.frameBytesMax, messageBytesMax, bulkBytesMax, sizes.urgentBytesMax);
+    Sizes changed = new Sizes(messageBytesMax, bulkBytesMax, sizes.urgentBytesMax);
     return new NetLimits(changed, timeouts, retries, handshakes);
   }
 }

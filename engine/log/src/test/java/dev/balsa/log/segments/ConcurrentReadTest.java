@@ -23,7 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** B46: reads race with appends, truncations, and segment rollovers. */
 class ConcurrentReadTest {
-  private static final LogSettings SETTINGS = new LogSettings(32 << 10, 1800, 4096, 4000, 7);
+  private static final LogSettings SETTINGS =
+      new LogSettings(32 << 10, 1800, 4096, 4000, 7, 64 << 10);
   private static final int SYNCS = 400;
 
   @TempDir Path directory;

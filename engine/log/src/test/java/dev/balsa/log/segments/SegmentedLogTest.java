@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 public class SegmentedLogTest {
-  private static final LogSettings SMALL = new LogSettings(4096, 1500, 1024, 600, 7);
+  private static final LogSettings SMALL = new LogSettings(4096, 1500, 1024, 600, 7, 64 << 10);
 
   @TempDir Path directory;
 

@@ -22,8 +22,7 @@ import java.util.Random;
  */
 public final class Workload {
   /** Small segments, batches, and cache, so that every code path runs often. */
-  public static final LogSettings SETTINGS =
-      new LogSettings(4096, 1800, 1024, 400, 7).withSnapshotChunkBytes(512);
+  public static final LogSettings SETTINGS = new LogSettings(4096, 1800, 1024, 400, 7, 512);
 
   /** The content size of each snapshot: two chunks. */
   static final int SNAPSHOT_BYTES = 700;

@@ -1,5 +1,6 @@
 package dev.balsa.net.tcp;
 
+import dev.balsa.net.NetLimits;
 import dev.balsa.net.tls.Certificates;
 import dev.balsa.net.tls.CurrentCertificates;
 import dev.balsa.net.wire.WireFormatException;
@@ -64,7 +65,7 @@ final class Connector {
     if (connection.isClosing() || net.isClosed()) {
       return;
     }
-    int frame = net.limits().sizes().frameBytesMax();
+    int frame = NetLimits.FRAME_BYTES_MAX;
     WriteBufferWaterMark marks = new WriteBufferWaterMark(frame / 4, frame + frame / 2);
     Bootstrap bootstrap =
         new Bootstrap()

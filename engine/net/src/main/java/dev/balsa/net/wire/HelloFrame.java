@@ -31,7 +31,7 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
   public static final int BODY_BYTES_MAX = 4096;
 
   public static HelloFrame of(Hello hello, NetLimits limits) {
-    return new HelloFrame(hello, limits.sizes().frameBytesMax(), limits.sizes().messageBytesMax());
+    return new HelloFrame(hello, NetLimits.FRAME_BYTES_MAX, limits.sizes().messageBytesMax());
   }
 
   public void encode(ByteBuf out) {

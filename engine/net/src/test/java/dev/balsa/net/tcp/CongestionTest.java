@@ -31,7 +31,7 @@ class CongestionTest {
   private NetSettings settings(int overtakeMillis, int idleMillis) {
     NetLimits limits =
         new NetLimits(
-            new NetLimits.Sizes(64 << 10, 8 << 20, BULK_MAX, URGENT_MAX),
+            new NetLimits.Sizes(8 << 20, BULK_MAX, URGENT_MAX),
             Members.idleTimeout(overtakeMillis, idleMillis),
             new NetLimits.Retries(10, 100, 100),
             NetLimits.DEFAULT.handshakes());

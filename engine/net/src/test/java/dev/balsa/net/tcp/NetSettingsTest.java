@@ -19,16 +19,13 @@ class NetSettingsTest {
   @Test
   void rejectsLimitsOutOfRange() {
     rejected(
-        () -> new NetLimits.Sizes(1023, 1 << 20, 1 << 20, 1 << 20),
-        "frameBytesMax is 1023; it must be from 1024 to 16777216");
+        () -> new NetLimits.Sizes(65_535, 1 << 20, 1 << 20),
+        "messageBytesMax is 65535; it must be from 65536 to 268435456");
     rejected(
-        () -> new NetLimits.Sizes(2048, 2047, 1 << 20, 1 << 20),
-        "messageBytesMax is 2047; it must be from 2048 to 268435456");
+        () -> new NetLimits.Sizes(65_536, 65_535, 1 << 20),
+        "bulkBytesMax is 65535; it must be from 65536 to 4294967296");
     rejected(
-        () -> new NetLimits.Sizes(2048, 4096, 4095, 1 << 20),
-        "bulkBytesMax is 4095; it must be from 4096 to 4294967296");
-    rejected(
-        () -> new NetLimits.Sizes(2048, 4096, 4096, 4095),
+        () -> new NetLimits.Sizes(65_536, 65_536, 4095),
         "urgentBytesMax is 4095; it must be from 4096 to 1073741824");
     rejected(
         () -> new NetLimits.Timeouts(-1, 1000, 1000, 100, 1000, 10),
