@@ -1,6 +1,7 @@
 package dev.balsa.node;
 
 import dev.balsa.core.Check;
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
  * The limits and timeouts of a node. For those of the core, see {@link dev.balsa.core.Settings}.
@@ -11,7 +12,9 @@ import dev.balsa.core.Check;
  *     turn; 1 KiB to 1 GiB; the default is 1 MiB
  * @param timeouts the timeouts
  */
-public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
+@RecordBuilder
+public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts)
+    implements NodeLimitsBuilder.With {
   /** The per-command overhead, in bytes, that counts toward {@code proposalBytesMax}. */
   public static final long PROPOSAL_OVERHEAD_BYTES = 128;
 
@@ -22,9 +25,18 @@ public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
   /** The default limits. */
   public static final NodeLimits DEFAULT =
       new NodeLimits(
-          new Queues(64 * MIB, 100_000, 16_384, 64 * MIB),
-          MIB,
-          new Timeouts(5_000, 60_000, 50, 5_000, 2_000));
+          new Queues(
+              /* proposalBytesMax= */ 64 * MIB,
+              /* readsMax= */ 100_000,
+              /* peerMessagesMax= */ 16_384,
+              /* peerBytesMax= */ 64 * MIB),
+          /* applyBytesMax= */ MIB,
+          new Timeouts(
+              /* requestTimeoutMillis= */ 5_000,
+              /* changeTimeoutMillis= */ 60_000,
+              /* retryMillis= */ 50,
+              /* closeTimeoutMillis= */ 5_000,
+              /* transferTimeoutMillis= */ 2_000));
 
   /** Validates {@code applyBytesMax}. */
   public NodeLimits {
@@ -43,8 +55,9 @@ public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
    * @param peerBytesMax the maximum total size of those messages; 1 MiB to 16 GiB; the default is
    *     64 MiB
    */
-  public record Queues(
-      long proposalBytesMax, int readsMax, int peerMessagesMax, long peerBytesMax) {
+  @RecordBuilder
+  public record Queues(long proposalBytesMax, int readsMax, int peerMessagesMax, long peerBytesMax)
+      implements NodeLimitsQueuesBuilder.With {
     /** Validates the limits. */
     public Queues {
       Check.range("proposalBytesMax", proposalBytesMax, 64 * KIB, 16 * GIB);
@@ -68,12 +81,14 @@ public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
    * @param transferTimeoutMillis how long a closing leader waits for leadership transfer; 0 (no
    *     transfer) to 60,000; the default is 2,000
    */
+  @RecordBuilder
   public record Timeouts(
       int requestTimeoutMillis,
       int changeTimeoutMillis,
       int retryMillis,
       int closeTimeoutMillis,
-      int transferTimeoutMillis) {
+      int transferTimeoutMillis)
+      implements NodeLimitsTimeoutsBuilder.With {
     /** Validates the timeouts. */
     public Timeouts {
       Check.range("requestTimeoutMillis", requestTimeoutMillis, 10, 3_600_000);
@@ -86,32 +101,17 @@ public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
 
   /** Returns a copy with the given sizes of the queues of commands and of peer messages. */
   public NodeLimits withQueueBytes(long proposalBytesMax, long peerBytesMax) {
-    Queues changed =
-        new Queues(proposalBytesMax, queues.readsMax, queues.peerMessagesMax, peerBytesMax);
-    return new NodeLimits(changed, applyBytesMax, timeouts);
+    return withQueues(queues.withProposalBytesMax(proposalBytesMax).withPeerBytesMax(peerBytesMax));
   }
 
   /** Returns a copy with the given leadership transfer timeout, in milliseconds. */
-  public NodeLimits withTransferTimeout(int newTransferTimeoutMillis) {
-    Timeouts changed =
-        new Timeouts(
-            timeouts.requestTimeoutMillis,
-            timeouts.changeTimeoutMillis,
-            timeouts.retryMillis,
-            timeouts.closeTimeoutMillis,
-            newTransferTimeoutMillis);
-    return new NodeLimits(queues, applyBytesMax, changed);
+  public NodeLimits withTransferTimeout(int millis) {
+    return withTimeouts(timeouts.withTransferTimeoutMillis(millis));
   }
 
   /** Returns a copy with the given request and close timeouts, in milliseconds. */
-  public NodeLimits withTimeouts(int newRequestTimeoutMillis, int newCloseTimeoutMillis) {
-    Timeouts changed =
-        new Timeouts(
-            newRequestTimeoutMillis,
-            timeouts.changeTimeoutMillis,
-            timeouts.retryMillis,
-            newCloseTimeoutMillis,
-            timeouts.transferTimeoutMillis);
-    return new NodeLimits(queues, applyBytesMax, changed);
+  public NodeLimits withTimeouts(int requestMillis, int closeMillis) {
+    return withTimeouts(
+        timeouts.withRequestTimeoutMillis(requestMillis).withCloseTimeoutMillis(closeMillis));
   }
 }

@@ -3,6 +3,7 @@ package dev.balsa.node;
 import dev.balsa.core.Check;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Settings;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param files the settings for a state that is stored in files
  * @param build the build that this member runs; {@link Build#current()} except in simulations
  */
+@RecordBuilder
+@RecordBuilder.Options(buildMethodName = "create") // a component is named build
 public record NodeSettings(
     long member,
     Configuration configuration,
@@ -33,7 +36,8 @@ public record NodeSettings(
     int entriesBetweenHashes,
     ScrubLimits scrub,
     Files files,
-    Build build) {
+    Build build)
+    implements NodeSettingsBuilder.With {
   /** The default value of {@code entriesBetweenHashes}. */
   public static final int ENTRIES_BETWEEN_HASHES_DEFAULT = 1024;
 
@@ -55,7 +59,12 @@ public record NodeSettings(
       int slowReadMicros,
       @Nullable Executor prefetchExecutor) {
     /** The default settings. */
-    public static final Files DEFAULT = new Files(10_000, 10_000, 100, null);
+    public static final Files DEFAULT =
+        new Files(
+            /* deleteAfterMillis= */ 10_000,
+            /* snapshotDelayMillis= */ 10_000,
+            /* slowReadMicros= */ 100,
+            /* prefetchExecutor= */ null);
 
     /** Validates the settings. */
     public Files {
@@ -99,146 +108,18 @@ public record NodeSettings(
     }
   }
 
-  /** Creates settings with the default {@code files} and the current build. */
-  public NodeSettings(
-      long member,
-      Configuration configuration,
-      Settings consensus,
-      NodeLimits limits,
-      SnapshotLimits snapshots,
-      long seed,
-      int entriesBetweenHashes,
-      ScrubLimits scrub) {
-    this(
-        member,
-        configuration,
-        consensus,
-        limits,
-        snapshots,
-        seed,
-        entriesBetweenHashes,
-        scrub,
-        Files.DEFAULT,
-        Build.current());
-  }
-
-  /** Creates settings with the default {@code entriesBetweenHashes} and {@code scrub}. */
-  public NodeSettings(
-      long member,
-      Configuration configuration,
-      Settings consensus,
-      NodeLimits limits,
-      SnapshotLimits snapshots,
-      long seed) {
-    this(
-        member,
-        configuration,
-        consensus,
-        limits,
-        snapshots,
-        seed,
-        ENTRIES_BETWEEN_HASHES_DEFAULT,
-        ScrubLimits.DEFAULT);
-  }
-
-  /** Creates settings with the default snapshot limits. */
-  public NodeSettings(
-      long member, Configuration configuration, Settings consensus, NodeLimits limits, long seed) {
-    this(member, configuration, consensus, limits, SnapshotLimits.DEFAULT, seed);
-  }
-
   /** Returns settings with the default timeouts and limits. */
   public static NodeSettings of(long member, Configuration configuration, long seed) {
-    return new NodeSettings(member, configuration, Settings.DEFAULT, NodeLimits.DEFAULT, seed);
-  }
-
-  /** Returns a copy with the given core settings. */
-  public NodeSettings withConsensus(Settings newConsensus) {
     return new NodeSettings(
         member,
         configuration,
-        newConsensus,
-        limits,
-        snapshots,
+        Settings.DEFAULT,
+        NodeLimits.DEFAULT,
+        SnapshotLimits.DEFAULT,
         seed,
-        entriesBetweenHashes,
-        scrub,
-        files,
-        build);
-  }
-
-  /** Returns a copy with the given node limits. */
-  public NodeSettings withLimits(NodeLimits newLimits) {
-    return new NodeSettings(
-        member,
-        configuration,
-        consensus,
-        newLimits,
-        snapshots,
-        seed,
-        entriesBetweenHashes,
-        scrub,
-        files,
-        build);
-  }
-
-  /** Returns a copy with the given snapshot limits. */
-  public NodeSettings withSnapshots(SnapshotLimits newSnapshots) {
-    return new NodeSettings(
-        member,
-        configuration,
-        consensus,
-        limits,
-        newSnapshots,
-        seed,
-        entriesBetweenHashes,
-        scrub,
-        files,
-        build);
-  }
-
-  /** Returns a copy with the given scrub limits. */
-  public NodeSettings withScrub(ScrubLimits newScrub) {
-    return new NodeSettings(
-        member,
-        configuration,
-        consensus,
-        limits,
-        snapshots,
-        seed,
-        entriesBetweenHashes,
-        newScrub,
-        files,
-        build);
-  }
-
-  /** Returns a copy with the given settings for state files. */
-  public NodeSettings withFiles(Files newFiles) {
-    return new NodeSettings(
-        member,
-        configuration,
-        consensus,
-        limits,
-        snapshots,
-        seed,
-        entriesBetweenHashes,
-        scrub,
-        newFiles,
-        build);
-  }
-
-  /** Returns a copy with the given build. */
-  public NodeSettings withBuild(Build newBuild) {
-    return new NodeSettings(
-        member,
-        configuration,
-        consensus,
-        limits,
-        snapshots,
-        seed,
-        entriesBetweenHashes,
-        scrub,
-        files,
-        newBuild);
+        ENTRIES_BETWEEN_HASHES_DEFAULT,
+        ScrubLimits.DEFAULT,
+        Files.DEFAULT,
+        Build.current());
   }
 }

@@ -16,10 +16,12 @@ public record ScrubLimits(long bytesPerSecond, int roundMillis) {
   private static final int KIB = 1 << 10;
 
   /** The default limits. */
-  public static final ScrubLimits DEFAULT = new ScrubLimits(KIB * KIB, 3_600_000);
+  public static final ScrubLimits DEFAULT =
+      new ScrubLimits(/* bytesPerSecond= */ KIB * KIB, /* roundMillis= */ 3_600_000);
 
   /** Limits that disable scrubbing. */
-  public static final ScrubLimits NEVER = new ScrubLimits(0, 3_600_000);
+  public static final ScrubLimits NEVER =
+      new ScrubLimits(/* bytesPerSecond= */ 0, DEFAULT.roundMillis);
 
   /**
    * Validates the limits.

@@ -1,6 +1,7 @@
 package dev.balsa.node;
 
 import dev.balsa.core.Check;
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
  * The settings for taking, writing and sending snapshots (§7). The constructors throw {@link
@@ -16,8 +17,10 @@ import dev.balsa.core.Check;
  * @param space the settings that apply when disk space is low
  * @param sending the settings for sending snapshots to other members
  */
+@RecordBuilder
 public record SnapshotLimits(
-    long everyBytes, long keptBytes, long writeBytesPerSecond, Space space, Sending sending) {
+    long everyBytes, long keptBytes, long writeBytesPerSecond, Space space, Sending sending)
+    implements SnapshotLimitsBuilder.With {
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
   private static final long TIB = 1L << 40;
@@ -36,11 +39,20 @@ public record SnapshotLimits(
   /** The default limits. */
   public static final SnapshotLimits DEFAULT =
       new SnapshotLimits(
-          64 * MIB,
-          16 * MIB,
-          32 * MIB,
-          new Space(512 * MIB, MIB, 256 * MIB, 1_000),
-          new Sending(256 * KIB, 32, 500, 5_000, 64 * MIB));
+          /* everyBytes= */ 64 * MIB,
+          /* keptBytes= */ 16 * MIB,
+          /* writeBytesPerSecond= */ 32 * MIB,
+          new Space(
+              /* freeBytesMin= */ 512 * MIB,
+              /* lowSpaceEveryBytes= */ MIB,
+              /* lowSpaceRetainedBytes= */ 256 * MIB,
+              /* freeCheckMillis= */ 1_000),
+          new Sending(
+              /* chunkBytes= */ 256 * KIB,
+              /* chunksInFlight= */ 32,
+              /* resendMillis= */ 500,
+              /* stallMillis= */ 5_000,
+              /* sendBytesPerSecond= */ 64 * MIB));
 
   /** Validates the top-level limits. */
   public SnapshotLimits {
@@ -63,8 +75,10 @@ public record SnapshotLimits(
    * @param freeCheckMillis the interval between free space checks; 1 to 600,000; the default is
    *     1,000
    */
+  @RecordBuilder
   public record Space(
-      long freeBytesMin, long lowSpaceEveryBytes, long lowSpaceRetainedBytes, int freeCheckMillis) {
+      long freeBytesMin, long lowSpaceEveryBytes, long lowSpaceRetainedBytes, int freeCheckMillis)
+      implements SnapshotLimitsSpaceBuilder.With {
     /** Validates the limits. */
     public Space {
       Check.range("freeBytesMin", freeBytesMin, 0, KIB * TIB);
@@ -87,12 +101,14 @@ public record SnapshotLimits(
    * @param sendBytesPerSecond the maximum total send rate across all followers; eight chunks per
    *     {@code stallMillis} to 1 TiB; the default is 64 MiB
    */
+  @RecordBuilder
   public record Sending(
       int chunkBytes,
       int chunksInFlight,
       int resendMillis,
       int stallMillis,
-      long sendBytesPerSecond) {
+      long sendBytesPerSecond)
+      implements SnapshotLimitsSendingBuilder.With {
     /** Validates the limits. */
     public Sending {
       Check.range("chunkBytes", chunkBytes, KIB, 16 * MIB);
@@ -135,40 +151,18 @@ public record SnapshotLimits(
         everyBytes,
         keptBytes,
         TIB,
-        new Space(0, MIB, TIB, 1_000),
+        DEFAULT.space.withFreeBytesMin(0).withLowSpaceRetainedBytes(TIB),
         new Sending(chunkBytes, chunksInFlight, resendMillis, stallMillis, TIB));
   }
 
   /** Returns a copy with the given snapshot interval and log retention. */
   public SnapshotLimits withLog(long newEveryBytes, long newKeptBytes) {
-    return new SnapshotLimits(newEveryBytes, newKeptBytes, writeBytesPerSecond, space, sending);
-  }
-
-  /** Returns a copy with the given low-space settings. */
-  public SnapshotLimits withFree(
-      long newFreeBytesMin, long newLowSpaceEveryBytes, int newFreeCheckMillis) {
-    Space newSpace =
-        new Space(
-            newFreeBytesMin,
-            newLowSpaceEveryBytes,
-            space.lowSpaceRetainedBytes,
-            newFreeCheckMillis);
-    return new SnapshotLimits(everyBytes, keptBytes, writeBytesPerSecond, newSpace, sending);
+    return withEveryBytes(newEveryBytes).withKeptBytes(newKeptBytes);
   }
 
   /** Returns a copy with the given send rate. */
   public SnapshotLimits withSendBytesPerSecond(long newSendBytesPerSecond) {
-    return new SnapshotLimits(
-        everyBytes,
-        keptBytes,
-        writeBytesPerSecond,
-        space,
-        new Sending(
-            sending.chunkBytes,
-            sending.chunksInFlight,
-            sending.resendMillis,
-            sending.stallMillis,
-            newSendBytesPerSecond));
+    return withSending(sending.withSendBytesPerSecond(newSendBytesPerSecond));
   }
 
   /**
@@ -177,21 +171,6 @@ public record SnapshotLimits(
    */
   public SnapshotLimits limitedTo(long windowBytes) {
     long chunks = Math.max(windowBytes / sending.chunkBytes, LOCAL_CHUNKS_IN_FLIGHT);
-    return new SnapshotLimits(
-        everyBytes,
-        keptBytes,
-        writeBytesPerSecond,
-        space,
-        new Sending(
-            sending.chunkBytes,
-            (int) Math.min(sending.chunksInFlight, chunks),
-            sending.resendMillis,
-            sending.stallMillis,
-            sending.sendBytesPerSecond));
-  }
-
-  /** Returns a copy with the given write rate. */
-  public SnapshotLimits withWriteBytesPerSecond(long newWriteBytesPerSecond) {
-    return new SnapshotLimits(everyBytes, keptBytes, newWriteBytesPerSecond, space, sending);
+    return withSending(sending.withChunksInFlight((int) Math.min(sending.chunksInFlight, chunks)));
   }
 }

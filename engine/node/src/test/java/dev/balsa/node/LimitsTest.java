@@ -65,15 +65,9 @@ class LimitsTest {
   }
 
   private static NodeSettings comparing(int entriesBetweenHashes) {
-    return new NodeSettings(
-        1,
-        ALONE,
-        Settings.DEFAULT,
-        DEFAULT,
-        SnapshotLimits.DEFAULT,
-        7,
-        entriesBetweenHashes,
-        ScrubLimits.DEFAULT);
+    return NodeSettings.of(1, ALONE, 7)
+        .withLimits(DEFAULT)
+        .withEntriesBetweenHashes(entriesBetweenHashes);
   }
 
   @Test

@@ -43,11 +43,11 @@ class SnapshotLimitsTest {
         .hasMessage("resendMillis is 0; it must be from 1 to 60000");
     assertThatThrownBy(() -> new SnapshotLimits(1024, 0, 1024, 1, 10, 9))
         .hasMessage("stallMillis is 9; it must be from 10 to 600000");
-    assertThatThrownBy(() -> DEFAULT.withFree(-1, 1024, 1))
+    assertThatThrownBy(() -> DEFAULT.withSpace(new SnapshotLimits.Space(-1, 1024, 256 << 20, 1)))
         .hasMessage("freeBytesMin is -1; it must be from 0 to 1125899906842624");
-    assertThatThrownBy(() -> DEFAULT.withFree(0, 1023, 1))
+    assertThatThrownBy(() -> DEFAULT.withSpace(new SnapshotLimits.Space(0, 1023, 256 << 20, 1)))
         .hasMessage("lowSpaceEveryBytes is 1023; it must be from 1024 to 1099511627776");
-    assertThatThrownBy(() -> DEFAULT.withFree(0, 1024, 0))
+    assertThatThrownBy(() -> DEFAULT.withSpace(new SnapshotLimits.Space(0, 1024, 256 << 20, 0)))
         .hasMessage("freeCheckMillis is 0; it must be from 1 to 600000");
     assertThatThrownBy(() -> DEFAULT.withWriteBytesPerSecond(65_535))
         .hasMessage("writeBytesPerSecond is 65535; it must be from 65536 to 1099511627776");

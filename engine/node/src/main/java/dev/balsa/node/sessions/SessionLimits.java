@@ -1,6 +1,7 @@
 package dev.balsa.node.sessions;
 
 import dev.balsa.core.Check;
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
  * The limits of sessions. They are stored in the log by the command that opens a session, so that
@@ -21,8 +22,10 @@ import dev.balsa.core.Check;
  * @param timeoutMillis the idle time, in log time, after which a session expires; 100 to
  *     86,400,000; the default is 60,000
  */
+@RecordBuilder
 public record SessionLimits(
-    int sessionsMax, int resultsMax, int resultBytesMax, long bytesMax, int timeoutMillis) {
+    int sessionsMax, int resultsMax, int resultBytesMax, long bytesMax, int timeoutMillis)
+    implements SessionLimitsBuilder.With {
   /** The per-result overhead, in bytes. */
   public static final int OVERHEAD_BYTES = 160;
 
@@ -32,7 +35,12 @@ public record SessionLimits(
 
   /** The default limits. */
   public static final SessionLimits DEFAULT =
-      new SessionLimits(1_000, 4_096, 4 * MIB, 256L * MIB, 60_000);
+      new SessionLimits(
+          /* sessionsMax= */ 1_000,
+          /* resultsMax= */ 4_096,
+          /* resultBytesMax= */ 4 * MIB,
+          /* bytesMax= */ 256L * MIB,
+          /* timeoutMillis= */ 60_000);
 
   /**
    * Validates the limits.
@@ -45,16 +53,6 @@ public record SessionLimits(
     Check.range("resultBytesMax", resultBytesMax, KIB, GIB);
     Check.range("bytesMax", bytesMax, KIB, 16 * GIB);
     Check.range("timeoutMillis", timeoutMillis, 100, 86_400_000);
-  }
-
-  /** Returns a copy with the given maximum size of all results. */
-  public SessionLimits withBytes(long newBytesMax) {
-    return new SessionLimits(sessionsMax, resultsMax, resultBytesMax, newBytesMax, timeoutMillis);
-  }
-
-  /** Returns a copy with the given idle timeout, in milliseconds. */
-  public SessionLimits withTimeout(int newTimeoutMillis) {
-    return new SessionLimits(sessionsMax, resultsMax, resultBytesMax, bytesMax, newTimeoutMillis);
   }
 
   /**

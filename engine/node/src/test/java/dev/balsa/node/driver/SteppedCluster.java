@@ -175,15 +175,12 @@ public final class SteppedCluster implements AutoCloseable {
       log.recordLevelIn(levels.getOrDefault(id, RecordedLevel.NONE));
       Build build = builds.getOrDefault(id, Build.current());
       NodeSettings settings =
-          new NodeSettings(
-                  id,
-                  began,
-                  TIMES,
-                  LIMITS,
-                  snapshots,
-                  random.nextLong(),
-                  entriesBetweenHashes,
-                  SCRUB)
+          NodeSettings.of(id, began, random.nextLong())
+              .withConsensus(TIMES)
+              .withLimits(LIMITS)
+              .withSnapshots(snapshots)
+              .withEntriesBetweenHashes(entriesBetweenHashes)
+              .withScrub(SCRUB)
               .withBuild(build);
       ListMachine machine = machines.apply(id);
       Transport transport = network.transport(id, build);

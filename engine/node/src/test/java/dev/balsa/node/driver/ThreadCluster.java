@@ -98,7 +98,9 @@ final class ThreadCluster implements AutoCloseable {
       SegmentedLog log = SegmentedLog.open(disk.apply(FileDisk.at(home)), LOG);
 
       NodeSettings settings =
-          new NodeSettings(id, configuration, times, limits, seed.getAndIncrement());
+          NodeSettings.of(id, configuration, seed.getAndIncrement())
+              .withConsensus(times)
+              .withLimits(limits);
       RaftNode node = RaftNode.start(settings, log, network.transport(id), machine);
       Member member = new Member(id, node, machine);
       members.put(id, member);

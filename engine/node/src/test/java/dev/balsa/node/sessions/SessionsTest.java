@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that each command of a session is applied once (dissertation §6.3). */
 class SessionsTest {
-  private static final SessionLimits LIMITS = SessionLimits.DEFAULT.withTimeout(1000);
+  private static final SessionLimits LIMITS = SessionLimits.DEFAULT.withTimeoutMillis(1000);
 
   private static SessionLimits sessions(int sessionsMax) {
     return new SessionLimits(

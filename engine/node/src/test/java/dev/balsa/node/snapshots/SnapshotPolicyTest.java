@@ -10,7 +10,9 @@ class SnapshotPolicyTest {
   private static final long SECOND = 1_000_000_000;
 
   private static final SnapshotLimits LIMITS =
-      SnapshotLimits.DEFAULT.withLog(1 << 20, 4096).withFree(1000, 2048, 1_000);
+      SnapshotLimits.DEFAULT
+          .withLog(1 << 20, 4096)
+          .withSpace(new SnapshotLimits.Space(1000, 2048, 256 << 20, 1_000));
 
   private long free = Long.MAX_VALUE;
   private int looks;
@@ -74,7 +76,10 @@ class SnapshotPolicyTest {
   void lowSpaceNeverDelaysSnapshot() {
     policy =
         new SnapshotPolicy(
-            LIMITS.withFree(1000, 1 << 30, 1_000), this::look, () -> snapshotBytes, 0);
+            LIMITS.withSpace(new SnapshotLimits.Space(1000, 1 << 30, 256 << 20, 1_000)),
+            this::look,
+            () -> snapshotBytes,
+            0);
     free = 0;
     assertThat(policy.checkLowSpace(false, 0)).isTrue();
     policy.applied(1 << 20);
@@ -94,7 +99,12 @@ class SnapshotPolicyTest {
 
   @Test
   void zeroThresholdDisablesChecks() {
-    policy = new SnapshotPolicy(LIMITS.withFree(0, 1024, 1), this::look, () -> snapshotBytes, 0);
+    policy =
+        new SnapshotPolicy(
+            LIMITS.withSpace(new SnapshotLimits.Space(0, 1024, 256 << 20, 1)),
+            this::look,
+            () -> snapshotBytes,
+            0);
     free = 0;
     assertThat(policy.checkLowSpace(false, Long.MAX_VALUE - 1)).isFalse();
     assertThat(policy.deadlineNanos()).isEqualTo(Long.MAX_VALUE);
@@ -104,7 +114,12 @@ class SnapshotPolicyTest {
   /** The log rejects writes until a snapshot frees it, so the byte count would never be reached. */
   @Test
   void fullLogIsSnapshottedEvenIfChecksAreDisabled() {
-    policy = new SnapshotPolicy(LIMITS.withFree(0, 1024, 1), this::look, () -> snapshotBytes, 0);
+    policy =
+        new SnapshotPolicy(
+            LIMITS.withSpace(new SnapshotLimits.Space(0, 1024, 256 << 20, 1)),
+            this::look,
+            () -> snapshotBytes,
+            0);
     policy.applied(1);
     assertThat(policy.checkLowSpace(true, 0)).isTrue();
     assertThat(policy.isDue()).isTrue();

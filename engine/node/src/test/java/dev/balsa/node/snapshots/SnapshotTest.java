@@ -191,7 +191,9 @@ public class SnapshotTest {
   @Test
   void lowSpaceCompactsEntireLog() throws Exception {
     SnapshotLimits seldom =
-        SnapshotLimits.DEFAULT.withLog(1 << 20, 1 << 20).withFree(1 << 20, 4096, 1000);
+        SnapshotLimits.DEFAULT
+            .withLog(1 << 20, 1 << 20)
+            .withSpace(new SnapshotLimits.Space(1 << 20, 4096, 256 << 20, 1000));
     try (SteppedCluster cluster = new SteppedCluster(directory, 3, 4711, seldom)) {
       write(cluster, 100);
       cluster.advance(2000);
