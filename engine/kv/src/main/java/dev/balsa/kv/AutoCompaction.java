@@ -22,10 +22,17 @@ public record AutoCompaction(
    * The default policy, for applications that never compact: retains 5 minutes of history and at
    * least 10,000 revisions.
    */
-  public static final AutoCompaction DEFAULT = new AutoCompaction(MINUTE, 5 * MINUTE, 10_000, true);
+  public static final AutoCompaction DEFAULT =
+      new AutoCompaction(
+          /* everyMillis= */ MINUTE,
+          /* keptMillis= */ 5 * MINUTE,
+          /* keptRevisions= */ 10_000,
+          /* atQuota= */ true);
 
   /** Leaves compaction to clients, as etcd does by default, until history fills the quota. */
-  public static final AutoCompaction OFF = new AutoCompaction(0, 0, 0, true);
+  public static final AutoCompaction OFF =
+      new AutoCompaction(
+          /* everyMillis= */ 0, /* keptMillis= */ 0, /* keptRevisions= */ 0, /* atQuota= */ true);
 
   /**
    * Validates the settings.

@@ -5,6 +5,7 @@ import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.kv.requests.Request;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  *     the deletion of the keys of one lease. The store holds one lease for each KiB of it. 1 KiB to
  *     2^40; the default is 256 MiB
  */
+@RecordBuilder
 public record StoreLimits(
     int keyBytesMax,
     int valueBytesMax,
@@ -50,7 +52,8 @@ public record StoreLimits(
     int responseBytesMax,
     long visitedKeysMax,
     long historyBytesMax,
-    long memoryQuotaBytes) {
+    long memoryQuotaBytes)
+    implements StoreLimitsBuilder.With {
   /** The {@code historyBytesMax} value with which only compaction requests compact the history. */
   public static final long HISTORY_UNLIMITED = 0;
 
@@ -72,17 +75,21 @@ public record StoreLimits(
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
 
-  private static final int RESPONSE_BYTES_DEFAULT = 4 * MIB;
-  private static final long VISITED_KEYS_DEFAULT = 15_000_000;
-  private static final long HISTORY_BYTES_DEFAULT = 64L * MIB;
-  private static final long MEMORY_QUOTA_BYTES_DEFAULT = 256L * MIB;
-
   /**
    * The default limits, which match etcd's where it has one: 1.5 MiB per request and 128
    * operations. The quota of 8 GiB is the largest that etcd recommends.
    */
   public static final StoreLimits DEFAULT =
-      new StoreLimits(64 * KIB, 1536 * KIB, 1536 * KIB, 128, 8192L * MIB);
+      new StoreLimits(
+          /* keyBytesMax= */ 64 * KIB,
+          /* valueBytesMax= */ 1536 * KIB,
+          /* commandBytesMax= */ 1536 * KIB,
+          /* txnOpsMax= */ 128,
+          /* storeBytesMax= */ 8192L * MIB,
+          /* responseBytesMax= */ 4 * MIB,
+          /* visitedKeysMax= */ 15_000_000,
+          /* historyBytesMax= */ 64L * MIB,
+          /* memoryQuotaBytes= */ 256L * MIB);
 
   /**
    * Validates the limits.
@@ -99,77 +106,6 @@ public record StoreLimits(
     Check.range("visitedKeysMax", visitedKeysMax, 1, 1L << 31);
     Check.range("historyBytesMax", historyBytesMax, 0, 1L << 50);
     Check.range("memoryQuotaBytes", memoryQuotaBytes, KIB, 1L << 40);
-  }
-
-  /** Creates limits with the defaults for response size, visited keys, history and memory. */
-  public StoreLimits(
-      int keyBytesMax, int valueBytesMax, int commandBytesMax, int txnOpsMax, long storeBytesMax) {
-    this(
-        keyBytesMax,
-        valueBytesMax,
-        commandBytesMax,
-        txnOpsMax,
-        storeBytesMax,
-        RESPONSE_BYTES_DEFAULT,
-        VISITED_KEYS_DEFAULT,
-        HISTORY_BYTES_DEFAULT,
-        MEMORY_QUOTA_BYTES_DEFAULT);
-  }
-
-  /** Returns a copy with the given maximum command size. */
-  public StoreLimits withCommandBytes(int newCommandBytesMax) {
-    return new StoreLimits(
-        keyBytesMax,
-        valueBytesMax,
-        newCommandBytesMax,
-        txnOpsMax,
-        storeBytesMax,
-        responseBytesMax,
-        visitedKeysMax,
-        historyBytesMax,
-        memoryQuotaBytes);
-  }
-
-  /** Returns a copy with the given quota. */
-  public StoreLimits withStoreBytes(long newStoreBytesMax) {
-    return new StoreLimits(
-        keyBytesMax,
-        valueBytesMax,
-        commandBytesMax,
-        txnOpsMax,
-        newStoreBytesMax,
-        responseBytesMax,
-        visitedKeysMax,
-        historyBytesMax,
-        memoryQuotaBytes);
-  }
-
-  /** Returns a copy with the given history limit. */
-  public StoreLimits withHistoryBytes(long newHistoryBytesMax) {
-    return new StoreLimits(
-        keyBytesMax,
-        valueBytesMax,
-        commandBytesMax,
-        txnOpsMax,
-        storeBytesMax,
-        responseBytesMax,
-        visitedKeysMax,
-        newHistoryBytesMax,
-        memoryQuotaBytes);
-  }
-
-  /** Returns a copy with the given memory quota. */
-  public StoreLimits withMemoryQuotaBytes(long newMemoryQuotaBytes) {
-    return new StoreLimits(
-        keyBytesMax,
-        valueBytesMax,
-        commandBytesMax,
-        txnOpsMax,
-        storeBytesMax,
-        responseBytesMax,
-        visitedKeysMax,
-        historyBytesMax,
-        newMemoryQuotaBytes);
   }
 
   /** Returns the request with which a member records these limits for the cluster. */

@@ -23,9 +23,9 @@ class ClusterQuotaTest {
   private static final Response NO_SPACE = new ErrorResponse(KvError.NO_SPACE);
   private static final StoreLimits LIMITS =
       StoreLimits.DEFAULT
-          .withCommandBytes(1000)
-          .withStoreBytes(LARGE)
-          .withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
+          .withCommandBytesMax(1000)
+          .withStoreBytesMax(LARGE)
+          .withHistoryBytesMax(StoreLimits.HISTORY_UNLIMITED);
 
   private Store store = new Store();
 

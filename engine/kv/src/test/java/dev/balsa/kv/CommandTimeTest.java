@@ -181,7 +181,7 @@ class CommandTimeTest {
   private void apply(Request request) {
     Bytes command =
         Commands.encode(
-            request, StoreLimits.DEFAULT.withHistoryBytes(StoreLimits.HISTORY_UNLIMITED));
+            request, StoreLimits.DEFAULT.withHistoryBytesMax(StoreLimits.HISTORY_UNLIMITED));
     Bytes result = store.apply(new Entry(store.appliedIndex() + 1, 1, EntryKind.COMMAND, command));
     assertThat(Commands.decodeResponse(result)).isNotInstanceOf(ErrorResponse.class);
   }

@@ -58,7 +58,7 @@ class ExceededLimitsTest {
 
   @Test
   void historyCountsOnlyIfItIsKept() {
-    StoreLimits limits = StoreLimits.DEFAULT.withStoreBytes(view.liveBytes());
+    StoreLimits limits = StoreLimits.DEFAULT.withStoreBytesMax(view.liveBytes());
     assertThat(ExceededLimits.warnings(view, limits, true)).anyMatch(line -> line.contains("puts"));
     assertThat(ExceededLimits.warnings(view, limits, false))
         .noneMatch(line -> line.contains("puts"));

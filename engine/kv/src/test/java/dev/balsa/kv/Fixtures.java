@@ -58,7 +58,7 @@ public final class Fixtures {
 
   /** Returns a command with the given quota. */
   static Command command(long storeBytesMax, Request request) {
-    return command(request, StoreLimits.DEFAULT.withStoreBytes(storeBytesMax));
+    return command(request, StoreLimits.DEFAULT.withStoreBytesMax(storeBytesMax));
   }
 
   /** Returns limits with the given response size and visited key count. */

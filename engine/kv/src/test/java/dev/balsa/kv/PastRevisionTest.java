@@ -164,7 +164,8 @@ class PastRevisionTest {
   @Test
   void compactedVersionsLeaveTheDisk() {
     Fixtures.Log log =
-        new Fixtures.Log(TableSettings.of(0, new BlockCache(0)).withSpill(100, 1 << 20));
+        new Fixtures.Log(
+            TableSettings.of(0, new BlockCache(0)).withSpillChanges(100).withSpillBytes(1 << 20));
     for (int i = 0; i < 2000; i++) {
       log.apply(Fixtures.put("k", "v"));
     }

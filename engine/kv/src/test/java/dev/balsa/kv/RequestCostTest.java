@@ -70,7 +70,9 @@ class RequestCostTest {
     Sample(int unrelatedChanges, long memoryBytes) {
       log =
           new Fixtures.Log(
-              TableSettings.of(memoryBytes, cache).withSpill(unrelatedChanges / 10, 1 << 30));
+              TableSettings.of(memoryBytes, cache)
+                  .withSpillChanges(unrelatedChanges / 10)
+                  .withSpillBytes(1 << 30));
       log.apply(new LeaseGrantRequest(LEASE, 60));
       putOwnKeys();
       SplittableRandom random = new SplittableRandom(1);

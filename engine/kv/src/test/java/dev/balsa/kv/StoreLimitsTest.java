@@ -23,7 +23,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class StoreLimitsTest {
-  private static final StoreLimits SMALL = new StoreLimits(8, 16, 100, 4, 1 << 20);
+  private static final StoreLimits SMALL =
+      StoreLimits.DEFAULT
+          .withKeyBytesMax(8)
+          .withValueBytesMax(16)
+          .withCommandBytesMax(100)
+          .withTxnOpsMax(4)
+          .withStoreBytesMax(1 << 20);
 
   @Test
   void keysAndRangeEndsAreLimited() {
@@ -62,7 +68,7 @@ class StoreLimitsTest {
             put("c", "v".repeat(16)),
             txn(put("d", "v".repeat(16)), put("e", "v".repeat(16))));
     assertThatExceptionOfType(KvException.class)
-        .isThrownBy(() -> Commands.encode(large, new StoreLimits(8, 16, 100, 8, 0)))
+        .isThrownBy(() -> Commands.encode(large, SMALL.withTxnOpsMax(8).withStoreBytesMax(0)))
         .withMessage("etcdserver: request is too large");
   }
 
@@ -103,7 +109,11 @@ class StoreLimitsTest {
   @Test
   void depthIsLimitedEvenIfOperationsAreNot() {
     assertThat(StoreLimits.DEFAULT.check(nested(TxnRequest.DEPTH_MAX))).isNull();
-    StoreLimits wide = new StoreLimits(8, 16, 1 << 20, StoreLimits.TXN_OPS_MAX, 0);
+    StoreLimits wide =
+        SMALL
+            .withCommandBytesMax(1 << 20)
+            .withTxnOpsMax(StoreLimits.TXN_OPS_MAX)
+            .withStoreBytesMax(0);
     assertThat(wide.check(nested(TxnRequest.DEPTH_MAX + 1))).isEqualTo(KvError.TOO_MANY_OPS);
     assertThat(wide.check(nested(100_000))).isEqualTo(KvError.TOO_MANY_OPS);
   }
@@ -127,10 +137,10 @@ class StoreLimitsTest {
   @Test
   void reportsOutOfRangeLimit() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new StoreLimits(0, 16, 100, 4, 0))
+        .isThrownBy(() -> SMALL.withKeyBytesMax(0))
         .withMessage("keyBytesMax is 0; it must be from 1 to 67108864");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new StoreLimits(8, 16, 100, 4, -1))
+        .isThrownBy(() -> SMALL.withStoreBytesMax(-1))
         .withMessageContaining("storeBytesMax is -1");
   }
 

@@ -45,7 +45,9 @@ class StoreQuotaTest {
 
   private Fixtures.Log log = new Fixtures.Log();
   private StoreLimits limits =
-      StoreLimits.DEFAULT.withStoreBytes(QUOTA).withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
+      StoreLimits.DEFAULT
+          .withStoreBytesMax(QUOTA)
+          .withHistoryBytesMax(StoreLimits.HISTORY_UNLIMITED);
 
   @Test
   void historyFillsQuotaAndCompactionClearsAlarm() {
@@ -105,7 +107,7 @@ class StoreQuotaTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 80, 200})
   void limitedHistoryShrinksAndNeverRejectsOverwrite(int keys) {
-    limits = limits.withHistoryBytes(30_000);
+    limits = limits.withHistoryBytesMax(30_000);
     Random random = new Random(keys);
     for (int i = 0; i < 3000; i++) {
       Bytes key = Fixtures.bytes("k" + random.nextInt(keys));
@@ -135,7 +137,7 @@ class StoreQuotaTest {
     for (int i = 0; i < 100; i++) {
       apply(new PutSequentialRequest(Fixtures.bytes("q/"), PUT.value()));
     }
-    limits = limits.withStoreBytes(log.store.view().liveBytes());
+    limits = limits.withStoreBytesMax(log.store.view().liveBytes());
     assertThat(apply(Fixtures.put("a", ""))).isEqualTo(NO_SPACE);
     apply(new LeaseGrantRequest(7, 10));
     assertThat(
@@ -148,14 +150,14 @@ class StoreQuotaTest {
   @Test
   void largerQuotaClearsAlarm() {
     fillWith(PUT);
-    limits = limits.withStoreBytes(2 * QUOTA);
+    limits = limits.withStoreBytesMax(2 * QUOTA);
     apply(new MemberAttributesRequest(new MemberAttributes(1, "a", List.of(), List.of())));
     assertThat(log.store.view().alarms()).isEmpty();
   }
 
   @Test
   void oversizedDeletionIsWatchableAndCompactedTwoWritesLater() {
-    limits = limits.withHistoryBytes(1000);
+    limits = limits.withHistoryBytesMax(1000);
     for (int i = 0; i < 100; i++) {
       apply(Fixtures.put("k" + i, ""));
     }
@@ -202,7 +204,7 @@ class StoreQuotaTest {
       apply(Fixtures.put("k" + i, "").withLease(i % 2 * 7L)).as(PutResponse.class);
     }
     apply(new AlarmRequest(AlarmRequest.Action.ACTIVATE, 3, Alarm.Type.NOSPACE));
-    limits = Fixtures.limits(0, 100).withStoreBytes(1).withHistoryBytes(0);
+    limits = Fixtures.limits(0, 100).withStoreBytesMax(1).withHistoryBytesMax(0);
     apply(new LeaseRevokeRequest(7)).as(Response.class);
     assertThat(apply(Fixtures.delete("k", "l")).as(DeleteRangeResponse.class).deleted())
         .isEqualTo(20);

@@ -40,7 +40,10 @@ class StoreTablesTest {
   private final Store inMemory = new Store();
   private final List<Bytes> responses = new ArrayList<>();
   private TableMember member =
-      new TableMember(TableSettings.of(0, new BlockCache(1 << 20)).withSpill(10, 1 << 20));
+      new TableMember(
+          TableSettings.of(0, new BlockCache(1 << 20))
+              .withSpillChanges(10)
+              .withSpillBytes(1 << 20));
 
   private Entry append(Request request, StoreLimits limits) {
     Bytes command = Commands.encode(Fixtures.command(request, limits));
@@ -138,7 +141,11 @@ class StoreTablesTest {
 
   @Test
   void smallStoreStaysInMemory() {
-    member = new TableMember(TableSettings.of(100_000, new BlockCache(0)).withSpill(1, 10_000));
+    member =
+        new TableMember(
+            TableSettings.of(100_000, new BlockCache(0))
+                .withSpillChanges(1)
+                .withSpillBytes(10_000));
     put(9, 10_000);
     snapshot();
     assertThat(need()).isEqualTo(Need.NOTHING);

@@ -1,6 +1,7 @@
 package dev.balsa.kv.table;
 
 import dev.balsa.core.Check;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.security.SecureRandom;
 import java.util.function.LongSupplier;
 
@@ -19,6 +20,7 @@ import java.util.function.LongSupplier;
  * @param cache the cache, which stores may share
  * @param ids the source of {@link TableName#id}; must be thread-safe
  */
+@RecordBuilder
 public record TableSettings(
     long memoryBytes,
     int spillChanges,
@@ -28,7 +30,8 @@ public record TableSettings(
     long tableBytes,
     int changeTablesMax,
     BlockCache cache,
-    LongSupplier ids) {
+    LongSupplier ids)
+    implements TableSettingsBuilder.With {
 
   /** A store that creates no tables. It can still use those of another member's snapshot. */
   public static final TableSettings IN_MEMORY = of(Long.MAX_VALUE, new BlockCache(0));
@@ -49,19 +52,13 @@ public record TableSettings(
     // Creating the generator takes milliseconds, which a store without tables never spends.
     LongSupplier ids = () -> new SecureRandom().nextLong();
     return new TableSettings(
-        memoryBytes, 16_384, 16 << 20, 4096, 1 << 20, 64 << 20, 4096, cache, ids);
-  }
-
-  /** Returns a copy with another distance between snapshots. */
-  public TableSettings withSpill(int changes, long bytes) {
-    return new TableSettings(
         memoryBytes,
-        changes,
-        bytes,
-        blockBytes,
-        stepBytes,
-        tableBytes,
-        changeTablesMax,
+        /* spillChanges= */ 16_384,
+        /* spillBytes= */ 16 << 20,
+        /* blockBytes= */ 4096,
+        /* stepBytes= */ 1 << 20,
+        /* tableBytes= */ 64 << 20,
+        /* changeTablesMax= */ 4096,
         cache,
         ids);
   }

@@ -1,6 +1,7 @@
 package dev.balsa.kv.watch;
 
 import dev.balsa.core.Check;
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
  * The limits of a {@link WatchHub}. A batch ends with the revision in which it reaches a limit. A
@@ -14,17 +15,25 @@ import dev.balsa.core.Check;
  * @param compactedBytesMax the maximum size of the retained changes, besides those of the largest
  *     compaction; not negative
  */
+@RecordBuilder
 public record WatchLimits(
     long batchBytesMax,
     int batchChangesMax,
     long progressIntervalMillis,
     long compactedMillis,
-    long compactedBytesMax) {
+    long compactedBytesMax)
+    implements WatchLimitsBuilder.With {
   /**
    * The default limits: batches of 256 KiB or 1,000 changes, etcd's 10-minute progress interval,
    * and compacted changes only until they have been dispatched.
    */
-  public static final WatchLimits DEFAULT = new WatchLimits(256 << 10, 1000, 600_000, 0, 64 << 20);
+  public static final WatchLimits DEFAULT =
+      new WatchLimits(
+          /* batchBytesMax= */ 256 << 10,
+          /* batchChangesMax= */ 1000,
+          /* progressIntervalMillis= */ 600_000,
+          /* compactedMillis= */ 0,
+          /* compactedBytesMax= */ 64 << 20);
 
   /**
    * Validates the limits.
@@ -37,16 +46,5 @@ public record WatchLimits(
     Check.range("progressIntervalMillis", progressIntervalMillis, 1, Long.MAX_VALUE);
     Check.range("compactedMillis", compactedMillis, 0, Long.MAX_VALUE);
     Check.range("compactedBytesMax", compactedBytesMax, 0, Long.MAX_VALUE);
-  }
-
-  public WatchLimits withProgressIntervalMillis(long millis) {
-    return new WatchLimits(
-        batchBytesMax, batchChangesMax, millis, compactedMillis, compactedBytesMax);
-  }
-
-  /** Returns a copy that retains compacted changes for the given time, up to the given size. */
-  public WatchLimits withCompacted(long millis, long bytesMax) {
-    return new WatchLimits(
-        batchBytesMax, batchChangesMax, progressIntervalMillis, millis, bytesMax);
   }
 }

@@ -206,7 +206,7 @@ final class AuthTest {
 
   @Test
   void loginFloodEvictsOnlySameUsersTokens() {
-    limits = limits.withStoreBytes(0);
+    limits = limits.withStoreBytesMax(0);
     Caller root = login("root", "0");
     for (int i = 0; i < 1010; i++) {
       done(authenticate("ann", "t" + i));
@@ -228,7 +228,7 @@ final class AuthTest {
 
   @Test
   void oneUserCannotFillStoreWithLeases() throws IOException {
-    limits = limits.withStoreBytes(10 * 8 * 256);
+    limits = limits.withStoreBytesMax(10 * 8 * 256);
     Caller ann = login("ann", "t");
     for (int id = 1; id <= 10; id++) {
       assertNull(submit(ann, new LeaseGrantRequest(id, 10)));
@@ -247,7 +247,7 @@ final class AuthTest {
 
   @Test
   void timersLeaveLeasesToTheirUser() {
-    limits = limits.withStoreBytes(8 * 8 * 256);
+    limits = limits.withStoreBytesMax(8 * 8 * 256);
     Caller ann = login("ann", "t");
     for (int id = 1; id <= 6; id++) {
       assertNull(submit(ann, new LeaseGrantRequest(LeaseGrantRequest.timerId(id), 10)));
@@ -262,7 +262,7 @@ final class AuthTest {
     assertEquals(
         KvError.TOO_LARGE,
         submit(Caller.TRUSTED, new AuthRequest.RoleAdd("x".repeat(AuthState.NAME_CHARS_MAX + 1))));
-    limits = limits.withStoreBytes(32 << 20);
+    limits = limits.withStoreBytesMax(32 << 20);
     Bytes large = Bytes.wrap(new byte[128 << 10]);
     for (int i = 1; i < 16; i++) {
       done(new AuthRequest.UserAdd("u" + i, large, false));

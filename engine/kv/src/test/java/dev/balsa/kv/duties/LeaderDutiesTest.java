@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LeaderDutiesTest {
   private static final long MILLI = 1_000_000;
   private static final StoreLimits AS_ETCD =
-      StoreLimits.DEFAULT.withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
+      StoreLimits.DEFAULT.withHistoryBytesMax(StoreLimits.HISTORY_UNLIMITED);
 
   private final Fixtures.Log log = new Fixtures.Log();
   private long nowMillis;
@@ -196,7 +196,7 @@ class LeaderDutiesTest {
   @Test
   void compactsAtQuotaUnlessHistoryIsRecentOrRetained() {
     write(11_999);
-    StoreLimits full = AS_ETCD.withStoreBytes(log.store.sizeBytes());
+    StoreLimits full = AS_ETCD.withStoreBytesMax(log.store.sizeBytes());
     assertThat(run(new LeaderDuties(AutoCompaction.OFF, AS_ETCD), true, 400_000)).isEmpty();
     assertThat(
             run(new LeaderDuties(AutoCompaction.OFF.keepingHistoryAtQuota(), full), true, 400_000))

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class WatchFromDiskTest {
   private final WatchedStore member =
       new WatchedStore(
-          WatchedStore.LIMITS.withCompacted(10_000, 1 << 20),
+          WatchedStore.LIMITS.withCompactedMillis(10_000).withCompactedBytesMax(1 << 20),
           new TableSettings(
               0, 1, 4096, 64, 200, 1000, 8, new BlockCache(0), new AtomicLong()::incrementAndGet));
 
