@@ -34,9 +34,9 @@ public final class Clusters {
             net.timeouts().pingMillis(),
             120_000,
             60_000);
-    return base.with(new NodeLimits(node.queues(), node.applyBytesMax(), timeouts))
-        .with(new NetLimits(net.sizes(), times, net.retries(), net.handshakes()))
-        .with(
+    return base.withNode(new NodeLimits(node.queues(), node.applyBytesMax(), timeouts))
+        .withNet(new NetLimits(net.sizes(), times, net.retries(), net.handshakes()))
+        .withMemory(
             TinyTables.ENABLED
                 ? new StoreMemory(0, TinyTables.CACHE_BYTES, TinyTables.SPILL_BYTES)
                 : base.memory())
@@ -46,7 +46,7 @@ public final class Clusters {
   /** Returns {@link #SETTINGS} with a request timeout that the test expects to elapse. */
   static MemberSettings withRequestTimeout(int millis) {
     NodeLimits node = SETTINGS.node();
-    return SETTINGS.with(node.withTimeouts(millis, node.timeouts().closeTimeoutMillis()));
+    return SETTINGS.withNode(node.withTimeouts(millis, node.timeouts().closeTimeoutMillis()));
   }
 
   /** Returns a cluster on reserved ports. */

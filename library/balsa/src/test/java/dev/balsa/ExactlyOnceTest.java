@@ -46,7 +46,7 @@ class ExactlyOnceTest {
   @Test
   void memberContinuesAfterSessionEviction() throws Exception {
     SessionLimits one = new SessionLimits(1, 4096, 4 << 20, 256 << 20, 600_000);
-    MemberSettings narrow = Clusters.SETTINGS.with(one);
+    MemberSettings narrow = Clusters.SETTINGS.withSessions(one);
     try (ThreeMembers members = ThreeMembers.start(root, cluster -> cluster.settings(narrow))) {
       for (int round = 0; round < 3; round++) {
         for (EmbeddedMember balsa : members.all()) {

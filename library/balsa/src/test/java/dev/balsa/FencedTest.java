@@ -78,7 +78,7 @@ class FencedTest {
   @Test
   void copyFromCurrentRunIsAlsoFenced() throws Exception {
     // The directory of a running member can be copied only while no table is being written.
-    MemberSettings inMemory = Clusters.SETTINGS.with(MemberSettings.DEFAULT.memory());
+    MemberSettings inMemory = Clusters.SETTINGS.withMemory(MemberSettings.DEFAULT.memory());
     MemberConfig cluster = Clusters.of(3).settings(inMemory).observing(new StableLeader());
     Path copy = directory.resolve("copy");
     List<EmbeddedMember> members = new ArrayList<>();

@@ -33,7 +33,7 @@ class FullDiskTest {
   private final List<String> acknowledged = new ArrayList<>();
 
   private static MemberSettings memberSettings() {
-    return Clusters.SETTINGS.with(Clusters.SETTINGS.log().withSizes(4 * MIB, 2 * MIB));
+    return Clusters.SETTINGS.withLog(Clusters.SETTINGS.log().withSizes(4 * MIB, 2 * MIB));
   }
 
   private void write(EmbeddedMember balsa) {

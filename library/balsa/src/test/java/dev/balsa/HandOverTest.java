@@ -20,7 +20,7 @@ class HandOverTest {
       // A transfer must finish within one election timeout. A long timeout also means that the
       // next leader cannot be the result of an ordinary election.
       MemberSettings slow =
-          Clusters.SETTINGS.with(Clusters.SETTINGS.consensus().withTimes(60_000, 80));
+          Clusters.SETTINGS.withConsensus(Clusters.SETTINGS.consensus().withTimes(60_000, 80));
       int first = members.leader();
       int second = first % 3 + 1;
       restart(members, second, slow);

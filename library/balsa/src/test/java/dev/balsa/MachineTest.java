@@ -110,7 +110,7 @@ class MachineTest {
             cluster
                 .machine(Words::new)
                 .machine(Last::new)
-                .settings(Clusters.SETTINGS.with(OFTEN).with(SUDDEN)));
+                .settings(Clusters.SETTINGS.withSnapshots(OFTEN).withNode(SUDDEN)));
   }
 
   @Test
@@ -206,7 +206,7 @@ class MachineTest {
   void lateMemberReceivesStateInSnapshot() throws Exception {
     Queue<Long> restored = new ConcurrentLinkedQueue<>();
     MemberConfig cluster =
-        Clusters.of(3).machine(Words::new).settings(Clusters.SETTINGS.with(OFTEN));
+        Clusters.of(3).machine(Words::new).settings(Clusters.SETTINGS.withSnapshots(OFTEN));
     try (EmbeddedMember one = cluster.directory(directory.resolve("1")).start(1);
         EmbeddedMember two = cluster.directory(directory.resolve("2")).start(2)) {
       // A member that has never started does not block commands.

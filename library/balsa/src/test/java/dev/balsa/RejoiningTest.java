@@ -363,7 +363,7 @@ class RejoiningTest {
   void rejoinsOnVolumeThatCannotHoldTwoCopies() throws Exception {
     cluster =
         cluster.settings(
-            Clusters.SETTINGS.with(Clusters.SETTINGS.log().withSizes(4 << 20, 2 << 20)));
+            Clusters.SETTINGS.withLog(Clusters.SETTINGS.log().withSizes(4 << 20, 2 << 20)));
     String value = "v".repeat(200_000);
     int keys = 100;
     try (SmallDisk disk = SmallDisk.at(data(3), 64)) {

@@ -148,7 +148,8 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
     MemberSettings settings = config.memberSettings();
     int millis = millis("requestTimeout", timeout, 10, 3_600_000);
     int closeMillis = settings.node().timeouts().closeTimeoutMillis();
-    return set(config.settings(settings.with(settings.node().withTimeouts(millis, closeMillis))));
+    return set(
+        config.settings(settings.withNode(settings.node().withTimeouts(millis, closeMillis))));
   }
 
   @Override
@@ -171,25 +172,25 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
     Check.range("quotaBytes", bytes, 1 << 10, StoreLimits.STORE_BYTES_MAX);
     hasQuota = true;
     MemberSettings settings = config.memberSettings();
-    return set(config.settings(settings.with(settings.store().withStoreBytes(bytes))));
+    return set(config.settings(settings.withStore(settings.store().withStoreBytesMax(bytes))));
   }
 
   @Override
   public MemberBuilder memoryQuotaBytes(long bytes) {
     MemberSettings settings = config.memberSettings();
-    return set(config.settings(settings.with(settings.store().withMemoryQuotaBytes(bytes))));
+    return set(config.settings(settings.withStore(settings.store().withMemoryQuotaBytes(bytes))));
   }
 
   @Override
   public MemberBuilder storeMemoryBytes(long bytes) {
     MemberSettings settings = config.memberSettings();
-    return set(config.settings(settings.with(settings.memory().withMemoryBytes(bytes))));
+    return set(config.settings(settings.withMemory(settings.memory().withMemoryBytes(bytes))));
   }
 
   @Override
   public MemberBuilder storeCacheBytes(long bytes) {
     MemberSettings settings = config.memberSettings();
-    return set(config.settings(settings.with(settings.memory().withCacheBytes(bytes))));
+    return set(config.settings(settings.withMemory(settings.memory().withCacheBytes(bytes))));
   }
 
   @Override
@@ -212,7 +213,8 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
   public MemberBuilder leaderPriority(int priority) {
     Check.range("leaderPriority", priority, 1, Settings.PRIORITY_MAX);
     MemberSettings settings = config.memberSettings();
-    return set(config.settings(settings.with(settings.consensus().withPriority(priority))));
+    return set(
+        config.settings(settings.withConsensus(settings.consensus().withPriority(priority))));
   }
 
   @Override
@@ -265,7 +267,7 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
             ? MemberSettings.fitQuota(
                 asked, volume, "quotaBytes", true, line -> LOG.log(Level.WARNING, line))
             : Math.min(asked, MemberSettings.quotaBytesMax(volume));
-    return checked.settings(settings.with(settings.store().withStoreBytes(bytes)));
+    return checked.settings(settings.withStore(settings.store().withStoreBytesMax(bytes)));
   }
 
   /**
@@ -288,7 +290,7 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
             ? Math.min(settings.consensus().heartbeatMillis(), heartbeatMax)
             : heartbeatMillis;
     return config.settings(
-        settings.with(settings.consensus().withTimes(electionMillis, heartbeat)));
+        settings.withConsensus(settings.consensus().withTimes(electionMillis, heartbeat)));
   }
 
   private MemberBuilder set(MemberConfig changed) {

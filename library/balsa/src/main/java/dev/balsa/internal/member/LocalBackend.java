@@ -62,7 +62,9 @@ public final class LocalBackend implements Backend {
     this.timeoutMillis = settings.node().timeouts().requestTimeoutMillis();
     int payloadBytesMax = settings.store().commandBytesMax() - SessionCommand.OVERHEAD_BYTES;
     this.limits =
-        settings.store().withCommandBytes(Math.max(StoreLimits.COMMAND_BYTES_MIN, payloadBytesMax));
+        settings
+            .store()
+            .withCommandBytesMax(Math.max(StoreLimits.COMMAND_BYTES_MIN, payloadBytesMax));
     NodeSettings nodeSettings = node.settings();
     this.session =
         new ClientSession(

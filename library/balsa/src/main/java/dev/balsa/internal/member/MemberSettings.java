@@ -11,6 +11,7 @@ import dev.balsa.node.NodeLimits;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.sessions.SessionLimits;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.function.Consumer;
 
 /**
@@ -19,6 +20,7 @@ import java.util.function.Consumer;
  * @param log the log settings; the member fills in the owner
  * @param leaseSeconds the TTL of this member's lease, 2 to 600
  */
+@RecordBuilder
 public record MemberSettings(
     Settings consensus,
     NodeLimits node,
@@ -30,7 +32,8 @@ public record MemberSettings(
     AutoCompaction compaction,
     ScrubLimits scrub,
     SessionLimits sessions,
-    int leaseSeconds) {
+    int leaseSeconds)
+    implements MemberSettingsBuilder.With {
   /** The default memory quota is at most the heap size divided by this value. */
   private static final int MEMORY_QUOTA_HEAP_DIVISOR = 6;
 
@@ -100,14 +103,14 @@ public record MemberSettings(
         NetLimits.DEFAULT,
         SnapshotLimits.DEFAULT.limitedTo(waitingBytes / arrayInflation(heapBytes)),
         StoreLimits.DEFAULT
-            .withHistoryBytes(Math.min(StoreLimits.DEFAULT.historyBytesMax(), 2 * waitingBytes))
+            .withHistoryBytesMax(Math.min(StoreLimits.DEFAULT.historyBytesMax(), 2 * waitingBytes))
             .withMemoryQuotaBytes(
                 Math.min(
                     StoreLimits.DEFAULT.memoryQuotaBytes(), heapBytes / MEMORY_QUOTA_HEAP_DIVISOR)),
         StoreMemory.ofLibrary(heapBytes),
         AutoCompaction.DEFAULT,
         ScrubLimits.DEFAULT,
-        sessions.withBytes(Math.min(sessions.bytesMax(), 2 * waitingBytes)),
+        sessions.withBytesMax(Math.min(sessions.bytesMax(), 2 * waitingBytes)),
         LEASE_SECONDS_DEFAULT);
   }
 
@@ -172,156 +175,6 @@ public record MemberSettings(
     }
   }
 
-  public MemberSettings with(Settings newConsensus) {
-    return new MemberSettings(
-        newConsensus,
-        node,
-        log,
-        net,
-        snapshots,
-        store,
-        memory,
-        compaction,
-        scrub,
-        sessions,
-        leaseSeconds);
-  }
-
-  public MemberSettings with(NodeLimits newNode) {
-    return new MemberSettings(
-        consensus,
-        newNode,
-        log,
-        net,
-        snapshots,
-        store,
-        memory,
-        compaction,
-        scrub,
-        sessions,
-        leaseSeconds);
-  }
-
-  public MemberSettings with(LogSettings newLog) {
-    return new MemberSettings(
-        consensus,
-        node,
-        newLog,
-        net,
-        snapshots,
-        store,
-        memory,
-        compaction,
-        scrub,
-        sessions,
-        leaseSeconds);
-  }
-
-  public MemberSettings with(NetLimits newNet) {
-    return new MemberSettings(
-        consensus,
-        node,
-        log,
-        newNet,
-        snapshots,
-        store,
-        memory,
-        compaction,
-        scrub,
-        sessions,
-        leaseSeconds);
-  }
-
-  public MemberSettings with(SnapshotLimits newSnapshots) {
-    return new MemberSettings(
-        consensus,
-        node,
-        log,
-        net,
-        newSnapshots,
-        store,
-        memory,
-        compaction,
-        scrub,
-        sessions,
-        leaseSeconds);
-  }
-
-  public MemberSettings with(StoreLimits newStore) {
-    return new MemberSettings(
-        consensus,
-        node,
-        log,
-        net,
-        snapshots,
-        newStore,
-        memory,
-        compaction,
-        scrub,
-        sessions,
-        leaseSeconds);
-  }
-
-  public MemberSettings with(StoreMemory newMemory) {
-    return new MemberSettings(
-        consensus,
-        node,
-        log,
-        net,
-        snapshots,
-        store,
-        newMemory,
-        compaction,
-        scrub,
-        sessions,
-        leaseSeconds);
-  }
-
-  public MemberSettings with(AutoCompaction newCompaction) {
-    return new MemberSettings(
-        consensus,
-        node,
-        log,
-        net,
-        snapshots,
-        store,
-        memory,
-        newCompaction,
-        scrub,
-        sessions,
-        leaseSeconds);
-  }
-
-  public MemberSettings with(ScrubLimits newScrub) {
-    return new MemberSettings(
-        consensus,
-        node,
-        log,
-        net,
-        snapshots,
-        store,
-        memory,
-        compaction,
-        newScrub,
-        sessions,
-        leaseSeconds);
-  }
-
-  public MemberSettings with(SessionLimits newSessions) {
-    return new MemberSettings(
-        consensus,
-        node,
-        log,
-        net,
-        snapshots,
-        store,
-        memory,
-        compaction,
-        scrub,
-        newSessions,
-        leaseSeconds);
-  }
-
   /**
    * Returns a copy with the given maximum command size, and raises every limit that depends on it.
    *
@@ -333,30 +186,25 @@ public record MemberSettings(
     int room = bytes + (64 << 10);
     NodeLimits.Queues queues = node.queues();
     NetLimits.Sizes sizes = net.sizes();
-    return new MemberSettings(
-        consensus.withCommandBytes(
-            Math.max(consensus.commandBytesMax(), bytes),
-            Math.max(consensus.uncommittedBytesMax(), room)),
-        node.withQueueBytes(
-            Math.max(queues.proposalBytesMax(), 2L * room),
-            Math.max(queues.peerBytesMax(), 2L * room)),
-        log.withSizes(
-            Math.max(log.segmentBytes(), 4 * Integer.highestOneBit(room)),
-            Math.max(log.recordBytesMax(), room)),
-        net.withMessageBytes(
-            Math.max(sizes.messageBytesMax(), 2 * room), Math.max(sizes.bulkBytesMax(), 4L * room)),
-        snapshots,
-        store.withCommandBytes(bytes),
-        memory,
-        compaction,
-        scrub,
-        sessions,
-        leaseSeconds);
-  }
-
-  public MemberSettings withLeaseSeconds(int seconds) {
-    return new MemberSettings(
-        consensus, node, log, net, snapshots, store, memory, compaction, scrub, sessions, seconds);
+    return with()
+        .consensus(
+            consensus.withCommandBytes(
+                Math.max(consensus.commandBytesMax(), bytes),
+                Math.max(consensus.uncommittedBytesMax(), room)))
+        .node(
+            node.withQueueBytes(
+                Math.max(queues.proposalBytesMax(), 2L * room),
+                Math.max(queues.peerBytesMax(), 2L * room)))
+        .log(
+            log.withSizes(
+                Math.max(log.segmentBytes(), 4 * Integer.highestOneBit(room)),
+                Math.max(log.recordBytesMax(), room)))
+        .net(
+            net.withMessageBytes(
+                Math.max(sizes.messageBytesMax(), 2 * room),
+                Math.max(sizes.bulkBytesMax(), 4L * room)))
+        .store(store.withCommandBytesMax(bytes))
+        .build();
   }
 
   private static void atMost(String name, int value, String bound, int boundValue) {

@@ -73,6 +73,7 @@ public record StoreMemory(long memoryBytes, long cacheBytes, long spillBytes) {
   /** Returns the settings of a store, with a new cache. */
   public TableSettings tableSettings() {
     return TableSettings.of(memoryBytes, new BlockCache(cacheBytes))
-        .withSpill(Math.toIntExact(spillBytes / SPILL_BYTES_PER_CHANGE), spillBytes);
+        .withSpillChanges(Math.toIntExact(spillBytes / SPILL_BYTES_PER_CHANGE))
+        .withSpillBytes(spillBytes);
   }
 }

@@ -44,18 +44,14 @@ final class SessionWrites implements Writes {
       Connection connection, EventLoop loop, ApplicationThreads threads, Transport.Session first) {
     this.connection = connection;
     this.current = first;
-    SessionLimits defaults = SessionLimits.DEFAULT;
     NodeLimits.Timeouts timeouts = NodeLimits.DEFAULT.timeouts();
     SessionTicker ticker = threads.ticker("balsa-client-session", timeouts.retryMillis());
     this.session =
         new ClientSession(
             this::send,
-            new SessionLimits(
-                defaults.sessionsMax(),
-                first.resultsMax(),
-                defaults.resultBytesMax(),
-                defaults.bytesMax(),
-                first.timeoutMillis()),
+            SessionLimits.DEFAULT
+                .withResultsMax(first.resultsMax())
+                .withTimeoutMillis(first.timeoutMillis()),
             NodeLimits.DEFAULT.withTimeouts(
                 connection.timeoutMillis(), timeouts.closeTimeoutMillis()),
             threads,

@@ -39,9 +39,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class QuorumRecoveryTest {
   private static final MemberSettings SETTINGS =
       MemberSettings.DEFAULT
-          .with(MemberSettings.DEFAULT.store().withCommandBytes(2048))
-          .with(MemberSettings.DEFAULT.consensus().withCommandBytes(2048, 1 << 20))
-          .with(LogSettings.DEFAULT.withSizes(4096, 2048));
+          .withStore(MemberSettings.DEFAULT.store().withCommandBytesMax(2048))
+          .withConsensus(MemberSettings.DEFAULT.consensus().withCommandBytes(2048, 1 << 20))
+          .withLog(LogSettings.DEFAULT.withSizes(4096, 2048));
   private static final Entry WRITE = new Entry(1, 1, EntryKind.COMMAND, Bytes.utf8("write"));
 
   private final List<ServerSocket> listeners = new ArrayList<>();

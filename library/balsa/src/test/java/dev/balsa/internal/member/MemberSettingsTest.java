@@ -67,7 +67,7 @@ class MemberSettingsTest {
   }
 
   private static MemberSettings withQuota(MemberSettings settings, long bytes) {
-    return settings.with(settings.store().withStoreBytes(bytes));
+    return settings.withStore(settings.store().withStoreBytesMax(bytes));
   }
 
   @Test

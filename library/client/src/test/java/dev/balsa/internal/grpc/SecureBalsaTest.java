@@ -35,7 +35,7 @@ class SecureBalsaTest extends SecureClusterChecks {
                 1,
                 List.of(listener(0, mutual), listener(portWithoutClientCertificates, oneWay)),
                 List.of(),
-                ServerSettings.DEFAULT.with(new AuthSettings(null, 300, 4, true)),
+                ServerSettings.DEFAULT.withAuth(new AuthSettings(null, 300, 4, true)),
                 null));
     resources.add(server);
     return server.clientAddress().getPort();
