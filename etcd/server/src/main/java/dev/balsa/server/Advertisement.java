@@ -37,7 +37,7 @@ public record Advertisement(String name, List<String> clientUrls, List<String> p
             id, name, old == null ? firstPeerUrls(member, peers) : old.peerUrls(), clientUrls);
     // The limit on client requests may be too small for these commands.
     StoreLimits limits =
-        member.memberSettings().store().withCommandBytes(StoreLimits.DEFAULT.commandBytesMax());
+        member.memberSettings().store().withCommandBytesMax(StoreLimits.DEFAULT.commandBytesMax());
     QuotaRequest quota = limits.quotas(member.self().id());
     RaftNode node = member.raftNode();
     if (!view.quotas().contains(quota)) {

@@ -65,6 +65,7 @@ public final class ApiServer implements AutoCloseable {
   private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final int METRICS_BODY_BYTES_MAX = 1 << 10;
+  private static final int JSON_DEPTH_MAX = 100;
   private static final System.Logger LOG = AsyncLogger.of(ApiServer.class);
 
   private final ServedMember member;
@@ -111,7 +112,7 @@ public final class ApiServer implements AutoCloseable {
             member, settings, workers, encoders, readers, clientLimits, memory, certificates);
     services.gate.start();
     RequestFields fields = RequestFields.within(settings.memoryBytes());
-    this.json = new JsonLimits(new ProtoJson(settings.requests().jsonDepthMax()), fields);
+    this.json = new JsonLimits(new ProtoJson(JSON_DEPTH_MAX), fields);
     this.router = router(Router.Scope.ALL);
     this.grpc = new GrpcServer(member, settings, services.methods(), services.gate, clientLimits);
     this.port = new HttpPort(settings.threads(), "balsa-" + id + "-client", connections());
@@ -291,12 +292,7 @@ public final class ApiServer implements AutoCloseable {
         OpenFiles.atMost(METRICS_CONNECTIONS_MAX, OpenFiles.free(), OpenFiles.OTHERS_DIVISOR);
     Connections connections =
         new Connections(limit, Long.MAX_VALUE, clientLimits.tracker(), System::nanoTime);
-    ServerSettings small =
-        settings.with(
-            new ServerSettings.RequestLimits(
-                METRICS_BODY_BYTES_MAX,
-                settings.requests().headerBytesMax(),
-                settings.requests().jsonDepthMax()));
+    ServerSettings small = settings.withBodyBytesMax(METRICS_BODY_BYTES_MAX);
     AllowedHosts hosts = AllowedHosts.of(address, security, settings.services().hosts());
     HttpPort opened =
         new HttpPort(1, "balsa-" + member.identity().memberId() + "-metrics", connections);

@@ -39,7 +39,9 @@ public final class ClientPort implements AutoCloseable {
     AuthSettings auth = AuthSettings.DEFAULT;
     ServerSettings settings =
         ServerSettings.DEFAULT
-            .with(new AuthSettings(null, auth.tokenTtlSeconds(), auth.bcryptCost(), true))
+            .withAuth(
+                new AuthSettings(
+                    null, auth.tokenTtlSeconds(), auth.bcryptCost(), /* commonNameIsUser= */ true))
             .withCapacityFor(
                 limits.store().commandBytesMax(), limits.node().timeouts().requestTimeoutMillis());
     // The default settings disable the event stream, so the hub need not observe the member.

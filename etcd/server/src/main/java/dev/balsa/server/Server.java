@@ -109,7 +109,7 @@ public final class Server implements AutoCloseable {
     EventHub events = new EventHub(config.member(), CommandText::summary);
     EmbeddedMember member =
         cluster
-            .settings(settings.with(OpenFiles.fit(settings.net(), OpenFiles.free())))
+            .settings(settings.withNet(OpenFiles.fit(settings.net(), OpenFiles.free())))
             .observer(events)
             .start(config.member());
     ApiServer ports = null;

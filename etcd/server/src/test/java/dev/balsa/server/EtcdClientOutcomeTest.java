@@ -62,7 +62,7 @@ class EtcdClientOutcomeTest {
   @Test
   void rateLimitedClientGetsRetryAfterAndCanReadStatus() {
     RateLimits oncePerSecond = new RateLimits(1, 1, 0, 1, 10, 0);
-    try (TestServer served = new TestServer(TestSettings.SERVER.with(oncePerSecond), () -> 0);
+    try (TestServer served = new TestServer(TestSettings.SERVER.withRates(oncePerSecond), () -> 0);
         EtcdClient client = client(served)) {
       client.call(Rpc.PUT, PUT);
       var retryAfter = Metadata.Key.of("retry-after", Metadata.ASCII_STRING_MARSHALLER);

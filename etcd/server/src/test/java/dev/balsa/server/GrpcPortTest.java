@@ -159,7 +159,8 @@ class GrpcPortTest {
     try (GrpcTestServer port =
         new GrpcTestServer(
             new TestServer(
-                TestSettings.SERVER.with(RateLimits.DEFAULT.withBytes(64 << 10, 1)), () -> 0))) {
+                TestSettings.SERVER.withRates(RateLimits.DEFAULT.withBytes(64 << 10, 1)),
+                () -> 0))) {
       port.put("a", 1500 << 10);
       assertThat(failure(() -> port.put("a", 1)))
           .startsWith("not-done RESOURCE_EXHAUSTED")

@@ -127,7 +127,13 @@ class KvGatewayTest {
 
   @Test
   void reportsExceededQuota() {
-    StoreLimits limits = new StoreLimits(100, 1000, 2000, 10, 1000);
+    StoreLimits limits =
+        StoreLimits.DEFAULT
+            .withKeyBytesMax(100)
+            .withValueBytesMax(1000)
+            .withCommandBytesMax(2000)
+            .withTxnOpsMax(10)
+            .withStoreBytesMax(1000);
     try (TestServer served =
         new TestServer(TestSettings.SERVER, limits, new EventHub(1, Bytes::utf8))) {
       String value = Base64.getEncoder().encodeToString(new byte[900]);

@@ -39,7 +39,7 @@ class ReplacedTablesTest {
     StoreMemory tiny = new StoreMemory(0, TinyTables.CACHE_BYTES, TinyTables.SPILL_BYTES);
     try (EmbeddedMember member =
             MemberConfig.at("127.0.0.1:" + Ports.reserve())
-                .settings(TestSettings.MEMBER.with(tiny))
+                .settings(TestSettings.MEMBER.withMemory(tiny))
                 .directory(directory)
                 .observer(events)
                 .start(1);

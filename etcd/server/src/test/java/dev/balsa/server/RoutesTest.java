@@ -74,9 +74,9 @@ class RoutesTest {
   private static final Security PLAIN = new Security.LoopbackOnly();
   private static final ServerSettings SETTINGS =
       TestSettings.SERVER
-          .with(new AuthSettings(null, 300, 4, false))
-          .with(TestSettings.SERVER.rates().withRequests(0, 1))
-          .withHosts(Set.of("h"));
+          .withServices(TestSettings.SERVER.services().withHosts(Set.of("h")))
+          .withAuth(new AuthSettings(null, 300, 4, false))
+          .withRates(TestSettings.SERVER.rates().withRequests(0, 1));
 
   @TempDir Path directory;
   private final TestServer served = new TestServer(SETTINGS);
@@ -225,7 +225,11 @@ class RoutesTest {
 
   @Test
   void eventsAreDisabledByDefault() {
-    ApiServer server = start(ServerSettings.DEFAULT.withHosts(Set.of("h")), PLAIN);
+    ApiServer server =
+        start(
+            ServerSettings.DEFAULT.withServices(
+                ServerSettings.DEFAULT.services().withHosts(Set.of("h"))),
+            PLAIN);
     assertThat(http(server.boundAddress(), "", "GET", "/events", ""))
         .startsWith("404")
         .contains("--enable-events");

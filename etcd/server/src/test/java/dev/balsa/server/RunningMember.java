@@ -46,7 +46,7 @@ public final class RunningMember implements AutoCloseable {
   public static RunningMember restored(Path snapshot, Path directory, ServerSettings settings)
       throws IOException {
     MemberConfig config =
-        config().settings(TestSettings.MEMBER.with(AgedCluster.MEMORY)).directory(directory);
+        config().settings(TestSettings.MEMBER.withMemory(AgedCluster.MEMORY)).directory(directory);
     AgedCluster.restore(snapshot, config, directory);
     return new RunningMember(config, settings);
   }

@@ -57,7 +57,7 @@ class ServerTest {
   void rejoiningMemberRestartsOnlyAfterRejection() throws Exception {
     MemberConfig cluster =
         MemberConfig.at("127.0.0.1:" + Ports.reserve(), "127.0.0.1:" + Ports.reserve())
-            .settings(TestSettings.MEMBER.with(MemberSettings.DEFAULT.consensus()));
+            .settings(TestSettings.MEMBER.withConsensus(MemberSettings.DEFAULT.consensus()));
     try (Server first = Server.start(config(cluster, 1, "1"))) {
       try (Server second = Server.start(config(cluster, 2, "2"))) {
         assertThat(first.awaitReady() && second.awaitReady()).isTrue();

@@ -62,7 +62,7 @@ final class StaleMember implements AutoCloseable {
   }
 
   private static final ServerSettings SETTINGS =
-      TestSettings.SERVER.with(new AuthSettings(null, 300, 4, false));
+      TestSettings.SERVER.withAuth(new AuthSettings(null, 300, 4, false));
   private static final Bytes OLD_PASSWORD = hash("old");
   private static final Bytes NEW_PASSWORD = hash("new");
 

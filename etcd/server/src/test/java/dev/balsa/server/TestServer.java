@@ -1,7 +1,5 @@
 package dev.balsa.server;
 
-import static dev.balsa.server.TestSettings.LONG_MILLIS;
-
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Effect;
 import dev.balsa.core.HardState;
@@ -16,7 +14,6 @@ import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.timing.DurationHistogram;
 import dev.balsa.server.config.ServerSettings;
-import dev.balsa.server.config.ServerSettings.RequestLimits;
 import dev.balsa.server.config.ServerSettings.Timeouts;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.rpc.EtcdIds;
@@ -44,7 +41,7 @@ public final class TestServer implements AutoCloseable {
   volatile Optional<String> snapshotProblem = Optional.empty();
 
   private static final int SEGMENT_BYTES = 2 << 20;
-  private static final int HEALTH_MILLIS = TestSettings.SERVER.timeouts().healthTimeoutMillis();
+  private static final Timeouts TIMEOUTS = TestSettings.SERVER.timeouts();
 
   /** The host name that {@link RawHttp} sends. */
   private static final Set<String> HOSTS = Set.of("h");
@@ -146,7 +143,7 @@ public final class TestServer implements AutoCloseable {
         ApiServers.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             member,
-            settings.withHosts(HOSTS),
+            settings.withServices(settings.services().withHosts(HOSTS)),
             new Security.LoopbackOnly(),
             nanoClock);
   }
@@ -195,39 +192,27 @@ public final class TestServer implements AutoCloseable {
 
   /** Returns test settings with the given request body limit. */
   public static ServerSettings bodies(int bodyBytesMax) {
-    return TestSettings.SERVER.with(new RequestLimits(bodyBytesMax, 16 << 10, 100));
+    return TestSettings.SERVER.withBodyBytesMax(bodyBytesMax);
   }
 
   public static ServerSettings idleTimeout(int millis) {
-    return timeouts(new Timeouts(millis, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, HEALTH_MILLIS));
+    return TestSettings.SERVER.withTimeouts(TIMEOUTS.withIdleTimeoutMillis(millis));
   }
 
   static ServerSettings requestTimeout(int millis) {
-    return timeouts(new Timeouts(LONG_MILLIS, millis, LONG_MILLIS, LONG_MILLIS, HEALTH_MILLIS));
+    return TestSettings.SERVER.withTimeouts(TIMEOUTS.withRequestTimeoutMillis(millis));
   }
 
   public static ServerSettings writeTimeout(int millis) {
-    return timeouts(new Timeouts(LONG_MILLIS, LONG_MILLIS, millis, LONG_MILLIS, HEALTH_MILLIS));
+    return TestSettings.SERVER.withTimeouts(TIMEOUTS.withWriteTimeoutMillis(millis));
   }
 
   static ServerSettings responseTimeout(int millis) {
-    return timeouts(new Timeouts(LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, millis, HEALTH_MILLIS));
+    return TestSettings.SERVER.withTimeouts(TIMEOUTS.withResponseTimeoutMillis(millis));
   }
 
   static ServerSettings healthTimeout(int millis) {
-    return timeouts(new Timeouts(LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, millis));
-  }
-
-  private static ServerSettings timeouts(Timeouts timeouts) {
-    return new ServerSettings(
-        TestSettings.SERVER.threads(),
-        TestSettings.SERVER.memoryBytes(),
-        TestSettings.SERVER.requests(),
-        TestSettings.SERVER.connectionsMax(),
-        timeouts,
-        TestSettings.SERVER.rates(),
-        TestSettings.SERVER.grpc(),
-        TestSettings.SERVER.services());
+    return TestSettings.SERVER.withTimeouts(TIMEOUTS.withHealthTimeoutMillis(millis));
   }
 
   public List<RpcMethod> methods() {

@@ -40,12 +40,12 @@ public final class TestSettings {
    */
   static final MemberSettings MEMBER =
       MemberSettings.DEFAULT
-          .with(
+          .withMemory(
               TinyTables.ENABLED
                   ? new StoreMemory(0, TinyTables.CACHE_BYTES, TinyTables.SPILL_BYTES)
                   : MemberSettings.DEFAULT.memory())
-          .with(MemberSettings.DEFAULT.consensus().withTimes(60_000, 80))
-          .with(MemberSettings.DEFAULT.node().withTimeouts(LONG_MILLIS, LONG_MILLIS));
+          .withConsensus(MemberSettings.DEFAULT.consensus().withTimes(60_000, 80))
+          .withNode(MemberSettings.DEFAULT.node().withTimeouts(LONG_MILLIS, LONG_MILLIS));
 
   /** The build of the members. The fixtures run their clusters at its highest level. */
   public static final Build BUILD =
@@ -57,15 +57,10 @@ public final class TestSettings {
 
   private static ServerSettings server() {
     ServerSettings base = ServerSettings.forHeap(HEAP_BYTES);
-    return new ServerSettings(
-            1,
-            base.memoryBytes(),
-            base.requests(),
-            base.connectionsMax(),
-            new ServerSettings.Timeouts(LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, 60_000),
-            base.rates(),
-            new GrpcSettings(Integer.MAX_VALUE, 0, 0, 0),
-            base.services())
-        .with(ServiceSettings.Events.ENABLED);
+    return base.withThreads(1)
+        .withTimeouts(
+            new ServerSettings.Timeouts(LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, 60_000))
+        .withGrpc(new GrpcSettings(Integer.MAX_VALUE, 0, 0, 0))
+        .withServices(base.services().withEvents(ServiceSettings.Events.ENABLED));
   }
 }

@@ -186,7 +186,7 @@ class TlsServerTest {
   @Test
   void identifiesClientsByCertificate() throws Exception {
     RateLimits one = RateLimits.DEFAULT.withRequests(1, 1);
-    ServerSettings settings = TestSettings.SERVER.with(one);
+    ServerSettings settings = TestSettings.SERVER.withRates(one);
     try (TestServer served = new TestServer();
         ApiServer server = serve(served, true, settings, () -> 0)) {
       Path ca = directory.resolve("ca.crt");

@@ -32,7 +32,13 @@ public record ClientSettings(
     boolean singleConnection) {
   /** Plaintext, 1 s to connect, 10 s per request, with retries and without extensions. */
   public static final ClientSettings DEFAULT =
-      new ClientSettings(Duration.ofSeconds(1), Duration.ofSeconds(10), null, true, false, false);
+      new ClientSettings(
+          /* connectTimeout= */ Duration.ofSeconds(1),
+          /* requestTimeout= */ Duration.ofSeconds(10),
+          /* tls= */ null,
+          /* retryAfter= */ true,
+          /* extensions= */ false,
+          /* singleConnection= */ false);
 
   /**
    * Validates the settings.

@@ -22,7 +22,12 @@ public record AuthSettings(
   public static final long TTL_SECONDS_MAX = Token.TTL_MILLIS_MAX / 1000;
 
   /** etcd's defaults: simple tokens with a TTL of 300 seconds, and bcrypt cost 10. */
-  public static final AuthSettings DEFAULT = new AuthSettings(null, 300, 10, false);
+  public static final AuthSettings DEFAULT =
+      new AuthSettings(
+          /* jwt= */ null,
+          /* tokenTtlSeconds= */ 300,
+          /* bcryptCost= */ 10,
+          /* commonNameIsUser= */ false);
 
   public AuthSettings {
     Check.range("tokenTtlSeconds", tokenTtlSeconds, 1, TTL_SECONDS_MAX);

@@ -20,7 +20,11 @@ public record GrpcSettings(
     long keepAliveIntervalMillis,
     long keepAliveTimeoutMillis) {
   public static final GrpcSettings DEFAULT =
-      new GrpcSettings(Integer.MAX_VALUE, 5_000, 7_200_000, 20_000);
+      new GrpcSettings(
+          /* concurrentStreamsMax= */ Integer.MAX_VALUE,
+          /* keepAliveMinMillis= */ 5_000,
+          /* keepAliveIntervalMillis= */ 7_200_000,
+          /* keepAliveTimeoutMillis= */ 20_000);
 
   public GrpcSettings {
     Check.range("concurrentStreamsMax", concurrentStreamsMax, 1, Integer.MAX_VALUE);

@@ -1,6 +1,7 @@
 package dev.balsa.server.config;
 
 import dev.balsa.core.Check;
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
  * Per-client rate limits. A client is identified by its certificate or, if it has none, by its
@@ -18,13 +19,15 @@ import dev.balsa.core.Check;
  * @param rejectedPauseMillis how long to stop reading from a connection after a rate-limited
  *     request, which keeps rejections cheap; 0 to 1,000; the default is 500
  */
+@RecordBuilder
 public record RateLimits(
     int requestsPerSecond,
     int requestsBurst,
     long bytesPerSecond,
     long bytesBurst,
     int clientsMax,
-    int rejectedPauseMillis) {
+    int rejectedPauseMillis)
+    implements RateLimitsBuilder.With {
   private static final long KIB = 1 << 10;
   private static final long MIB = 1 << 20;
   private static final long TIB = 1L << 40;
@@ -40,7 +43,13 @@ public record RateLimits(
    * majority of disks, but stop runaway loops. Load generators may need to disable them.
    */
   public static final RateLimits DEFAULT =
-      new RateLimits(10_000, 20_000, 128 * MIB, 256 * MIB, 4096, 500);
+      new RateLimits(
+          /* requestsPerSecond= */ 10_000,
+          /* requestsBurst= */ 20_000,
+          /* bytesPerSecond= */ 128 * MIB,
+          /* bytesBurst= */ 256 * MIB,
+          /* clientsMax= */ 4096,
+          /* rejectedPauseMillis= */ 500);
 
   /**
    * Validates the limits.
@@ -60,13 +69,11 @@ public record RateLimits(
 
   /** Returns a copy with the given request limits. */
   public RateLimits withRequests(int newPerSecond, int newBurst) {
-    return new RateLimits(
-        newPerSecond, newBurst, bytesPerSecond, bytesBurst, clientsMax, rejectedPauseMillis);
+    return withRequestsPerSecond(newPerSecond).withRequestsBurst(newBurst);
   }
 
   /** Returns a copy with the given byte limits. */
   public RateLimits withBytes(long newPerSecond, long newBurst) {
-    return new RateLimits(
-        requestsPerSecond, requestsBurst, newPerSecond, newBurst, clientsMax, rejectedPauseMillis);
+    return withBytesPerSecond(newPerSecond).withBytesBurst(newBurst);
   }
 }

@@ -3,6 +3,7 @@ package dev.balsa.server.config;
 import dev.balsa.core.Check;
 import dev.balsa.core.Configuration;
 import dev.balsa.node.sessions.SessionLimits;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +35,7 @@ import java.util.concurrent.TimeUnit;
  * @param slowRequestThreshold the duration above which a key-value or lease request is logged; the
  *     default is 300 ms
  */
+@RecordBuilder
 public record ServiceSettings(
     int learnersMax,
     boolean gateway,
@@ -46,7 +48,8 @@ public record ServiceSettings(
     SessionLimits sessions,
     long writeWindowBytes,
     int workerThreads,
-    Duration slowRequestThreshold) {
+    Duration slowRequestThreshold)
+    implements ServiceSettingsBuilder.With {
 
   /**
    * Controls whether {@code GET /events}, which exposes log entries, is served to local clients.
@@ -76,65 +79,5 @@ public record ServiceSettings(
   /** Returns whether cross-origin requests from the given origin are allowed. */
   public boolean allows(String origin) {
     return origins.contains("*") || origins.contains(origin);
-  }
-
-  ServiceSettings with(long newProgressMillis, AuthSettings newAuth, Set<String> newHosts) {
-    return new ServiceSettings(
-        learnersMax,
-        gateway,
-        origins,
-        latencyHistograms,
-        newProgressMillis,
-        newAuth,
-        newHosts,
-        events,
-        sessions,
-        writeWindowBytes,
-        workerThreads,
-        slowRequestThreshold);
-  }
-
-  ServiceSettings with(Events newEvents) {
-    return new ServiceSettings(
-        learnersMax,
-        gateway,
-        origins,
-        latencyHistograms,
-        watchProgressMillis,
-        auth,
-        hosts,
-        newEvents,
-        sessions,
-        writeWindowBytes,
-        workerThreads,
-        slowRequestThreshold);
-  }
-
-  /** Returns a copy with the given session limits. */
-  public ServiceSettings with(SessionLimits newLimits) {
-    return new ServiceSettings(
-        learnersMax,
-        gateway,
-        origins,
-        latencyHistograms,
-        watchProgressMillis,
-        auth,
-        hosts,
-        events,
-        newLimits,
-        writeWindowBytes,
-        workerThreads,
-        slowRequestThreshold);
-  }
-
-  /** Returns session limits with the given number of sessions and total size of their results. */
-  public static SessionLimits sessionLimits(int sessionsMax, long bytesMax) {
-    SessionLimits others = SessionLimits.DEFAULT;
-    return new SessionLimits(
-        sessionsMax,
-        others.resultsMax(),
-        others.resultBytesMax(),
-        bytesMax,
-        others.timeoutMillis());
   }
 }

@@ -33,6 +33,9 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
   private static final System.Logger LOG = AsyncLogger.of(HttpPipeline.class);
   private static final int CHUNK_BYTES_MAX = 64 << 10;
 
+  /** The maximum size of the request line, and of all headers combined. */
+  static final int HEADER_BYTES_MAX = 16 << 10;
+
   /** A header takes 20 times its size in memory if it is short. */
   private static final int HEADERS_MAX = 100;
 
@@ -181,8 +184,8 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
   private void installHttp(ChannelPipeline pipeline, ClientConnection connection) {
     HttpDecoderConfig http =
         new HttpDecoderConfig()
-            .setMaxInitialLineLength(settings.requests().headerBytesMax())
-            .setMaxHeaderSize(settings.requests().headerBytesMax())
+            .setMaxInitialLineLength(HEADER_BYTES_MAX)
+            .setMaxHeaderSize(HEADER_BYTES_MAX)
             .setMaxChunkSize(CHUNK_BYTES_MAX)
             .setAllowDuplicateContentLengths(true)
             .setStrictLineParsing(false)

@@ -89,7 +89,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
     this.hosts = hosts;
     this.connection = connection;
     this.unparsed = unparsed;
-    this.body = new RequestBody(connection, settings.requests().bodyBytesMax());
+    this.body = new RequestBody(connection, settings.bodyBytesMax());
   }
 
   @Override
@@ -211,10 +211,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
     ApiError rejected = clientLimits.checkRate(client);
     rateLimited = rejected != null;
     rejected = rejected == null ? hosts.rejection(request) : rejected;
-    rejected =
-        rejected == null
-            ? BodyRules.rejection(request, settings.requests().bodyBytesMax())
-            : rejected;
+    rejected = rejected == null ? BodyRules.rejection(request, settings.bodyBytesMax()) : rejected;
     boolean waits = HttpUtil.is100ContinueExpected(request);
     if (rejected != null && waits) {
       // The client may or may not still send the body, so the next bytes cannot be interpreted.

@@ -52,7 +52,8 @@ public final class WatchService {
     this.limits =
         WatchLimits.DEFAULT
             .withProgressIntervalMillis(settings.services().watchProgressMillis())
-            .withCompacted(COMPACTED_MILLIS, settings.memoryBytes() / 4);
+            .withCompactedMillis(COMPACTED_MILLIS)
+            .withCompactedBytesMax(settings.memoryBytes() / 4);
   }
 
   public void addTo(MethodTable methods) {

@@ -45,7 +45,7 @@ final class ConnectionFloodTest {
     member =
         new SecuredMember(
             directory,
-            TestSettings.SERVER.with(SecuredMember.QUICK).withConnectionsMax(CONNECTIONS_MAX));
+            TestSettings.SERVER.withAuth(SecuredMember.QUICK).withConnectionsMax(CONNECTIONS_MAX));
   }
 
   @AfterEach

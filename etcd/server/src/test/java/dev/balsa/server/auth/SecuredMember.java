@@ -29,7 +29,7 @@ final class SecuredMember implements AutoCloseable {
   private final List<Runnable> closers = new ArrayList<>();
 
   SecuredMember(Path directory, AuthSettings settings) throws IOException {
-    this(directory, TestSettings.SERVER.with(settings));
+    this(directory, TestSettings.SERVER.withAuth(settings));
   }
 
   SecuredMember(Path directory, ServerSettings settings) throws IOException {

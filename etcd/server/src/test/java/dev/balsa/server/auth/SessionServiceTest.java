@@ -28,13 +28,13 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.node.sessions.SessionLimits;
 import dev.balsa.node.sessions.SessionResult;
 import dev.balsa.server.RawHttp;
 import dev.balsa.server.TestServer;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.TextClient;
 import dev.balsa.server.config.ServerSettings;
-import dev.balsa.server.config.ServiceSettings;
 import dev.balsa.server.rpc.Protos;
 import dev.balsa.testing.TestConfiguration;
 import io.grpc.Status;
@@ -49,10 +49,14 @@ import org.junit.jupiter.api.Test;
 class SessionServiceTest {
   private static final Bytes A = Bytes.utf8("a");
   private static final Bytes Z = Bytes.utf8("z");
-  private static final ServerSettings QUICK = TestSettings.SERVER.with(SecuredMember.QUICK);
+  private static final ServerSettings QUICK = TestSettings.SERVER.withAuth(SecuredMember.QUICK);
 
   private final TestServer served =
-      new TestServer(QUICK.with(QUICK.services().with(ServiceSettings.sessionLimits(2, 1 << 20))));
+      new TestServer(
+          QUICK.withServices(
+              QUICK
+                  .services()
+                  .withSessions(SessionLimits.DEFAULT.withSessionsMax(2).withBytesMax(1 << 20))));
   private final TextClient setup = new TextClient(served.address(), null, null);
   private final List<EtcdClient> clients = new ArrayList<>();
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class EtcdComparisonTest {
   private static final int STEPS = Effort.choose(400, 400, 2_000);
   private static final ServerSettings SETTINGS =
-      TestSettings.SERVER.with(new AuthSettings(null, 300, 4, false));
+      TestSettings.SERVER.withAuth(new AuthSettings(null, 300, 4, false));
 
   @TempDir Path directory;
 

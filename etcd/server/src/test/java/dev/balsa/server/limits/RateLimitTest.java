@@ -30,7 +30,7 @@ class RateLimitTest {
   }
 
   private TestServer serve(RateLimits rates) {
-    return new TestServer(TestSettings.SERVER.with(rates), nanos::get);
+    return new TestServer(TestSettings.SERVER.withRates(rates), nanos::get);
   }
 
   private void passSeconds(long seconds) {

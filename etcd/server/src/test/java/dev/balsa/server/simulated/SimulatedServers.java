@@ -54,7 +54,7 @@ final class SimulatedServers implements World.Observer, AutoCloseable {
   static final long MILLI = 1_000_000;
 
   private static final ServerSettings SETTINGS =
-      TestSettings.SERVER.with(new AuthSettings(null, 300, 4, false));
+      TestSettings.SERVER.withAuth(new AuthSettings(null, 300, 4, false));
 
   /** A committed command, and the call that proposed it unless a fault did. */
   record Write(Request request, @Nullable ClientCall call) {}

@@ -40,7 +40,7 @@ class GrpcFramesTest {
   @Test
   void enforcesStreamLimitWithoutSettingsAck() throws IOException {
     GrpcSettings twoStreams = new GrpcSettings(2, 0, 0, 0);
-    try (TestServer served = new TestServer(TestSettings.SERVER.with(twoStreams));
+    try (TestServer served = new TestServer(TestSettings.SERVER.withGrpc(twoStreams));
         RawHttp2 client = new RawHttp2(served)) {
       for (int stream : List.of(1, 3, 5)) {
         client.open(stream, "KV/Put");

@@ -150,15 +150,8 @@ class GrpcProtocolTest {
     ServerSettings base = TestSettings.SERVER;
     int longMillis = TestSettings.LONG_MILLIS;
     ServerSettings settings =
-        new ServerSettings(
-            1,
-            base.memoryBytes(),
-            base.requests(),
-            base.connectionsMax(),
-            new ServerSettings.Timeouts(10 * longMillis, 50, longMillis, longMillis, 60_000),
-            base.rates(),
-            base.grpc(),
-            base.services());
+        base.withTimeouts(
+            new ServerSettings.Timeouts(10 * longMillis, 50, longMillis, longMillis, 60_000));
     try (TestServer served = new TestServer(settings);
         Socket socket = new Socket(served.address().getAddress(), served.address().getPort())) {
       socket.setSoTimeout(longMillis);
@@ -174,7 +167,7 @@ class GrpcProtocolTest {
   @Test
   void disconnectsAClientThatStopsAnsweringPings() throws IOException {
     try (TestServer served =
-            new TestServer(TestSettings.SERVER.with(new GrpcSettings(100, 0, 1, 50)));
+            new TestServer(TestSettings.SERVER.withGrpc(new GrpcSettings(100, 0, 1, 50)));
         RawHttp2 client = new RawHttp2(served)) {
       client.open(1, "Watch/Watch");
       assertThat(client.await(RawHttp2.PING, 0).flags()).isZero();
@@ -237,7 +230,7 @@ class GrpcProtocolTest {
   @Test
   void pingFloodEndsTheConnectionWithTheReasonThatClientsRecognize() throws IOException {
     try (TestServer served =
-            new TestServer(TestSettings.SERVER.with(new GrpcSettings(100, 3_600_000, 0, 0)));
+            new TestServer(TestSettings.SERVER.withGrpc(new GrpcSettings(100, 3_600_000, 0, 0)));
         RawHttp2 client = new RawHttp2(served)) {
       byte[] ping = RawHttp2.frame(RawHttp2.PING, 0, 0, new byte[8]);
       for (int call = 0; call < 5; call++) {

@@ -56,7 +56,9 @@ class WatchServiceTest {
     member =
         new RunningMember(
             directory,
-            TestSettings.SERVER.withMemoryBytes(MEMORY_BYTES).withWatchProgressMillis(50));
+            TestSettings.SERVER
+                .withMemoryBytes(MEMORY_BYTES)
+                .withServices(TestSettings.SERVER.services().withWatchProgressMillis(50)));
   }
 
   @AfterEach
