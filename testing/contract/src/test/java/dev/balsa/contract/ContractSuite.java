@@ -259,11 +259,12 @@ abstract class ContractSuite
   private MemberBuilder builder(int id) {
     // The memory quota is also the budget of a read.
     MemberSettings settings =
-        MemberSettings.DEFAULT.with(MemberSettings.DEFAULT.store().withMemoryQuotaBytes(16 << 20));
+        MemberSettings.DEFAULT.withStore(
+            MemberSettings.DEFAULT.store().withMemoryQuotaBytes(16 << 20));
     MemberConfig config = MemberConfig.at("localhost:1").settings(settings);
     if (CONFIGURATION.tables()) {
       var memory = new StoreMemory(0, TinyTables.CACHE_BYTES, TinyTables.SPILL_BYTES);
-      config = config.settings(settings.with(memory));
+      config = config.settings(settings.withMemory(memory));
     }
     if (CONFIGURATION.upgraded()) {
       config = config.build(new Build(Build.current().version(), ClusterLevel.TEST));

@@ -125,7 +125,7 @@ final class KeyScript {
     log.add("compact", new CompactionRequest(3));
     log.add("compacted revision", ALL.at(2));
     log.add("future revision", ALL.at(1000));
-    log.add("over the quota", put, Script.LIMITS.withStoreBytes(1));
+    log.add("over the quota", put, Script.LIMITS.withStoreBytesMax(1));
     log.add("put the last number", PutRequest.of(utf8("q/9999999999999999"), NONE));
     log.add("append after the last number", new PutSequentialRequest(utf8("q/"), NONE));
     log.add("large response", ALL, Script.limits(200, 100_000));
@@ -171,7 +171,9 @@ final class KeyScript {
         new MemberAttributesRequest(
             new MemberAttributes(1, "one", List.of("http://a:2380"), List.of("http://a:2379"))));
     log.add(
-        "trim the history", PutRequest.of(utf8("k/e"), NONE), Script.LIMITS.withHistoryBytes(1500));
+        "trim the history",
+        PutRequest.of(utf8("k/e"), NONE),
+        Script.LIMITS.withHistoryBytesMax(1500));
   }
 
   /** Reaches the fixed limits, which takes too many commands and bytes for the other files. */

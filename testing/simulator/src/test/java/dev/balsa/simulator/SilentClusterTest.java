@@ -125,7 +125,8 @@ class SilentClusterTest {
     // A burst then causes compactions, which can overtake a follower.
     int snapshotBytes = disturbance.needsSnapshot() ? 16 << 10 : 1 << 30;
     SnapshotLimits snapshots =
-        new SnapshotLimits(snapshotBytes, 0, 1024, 2, 60_000, 600_000).withFree(0, 1024, 600_000);
+        new SnapshotLimits(snapshotBytes, 0, 1024, 2, 60_000, 600_000)
+            .withSpace(new SnapshotLimits.Space(0, 1024, 1L << 40, 600_000));
     int voters = disturbance == Disturbance.SOLE_VOTER ? 1 : 3;
     int spares = disturbance.name().contains("LEARNER") ? 1 : 0;
     Plan calm = CalmPlan.of(seed, voters, CalmPlan.CALM, 16_384, snapshots, LeadershipPlan.PLAIN);

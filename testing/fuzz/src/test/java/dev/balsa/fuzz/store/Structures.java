@@ -36,8 +36,9 @@ final class Structures {
   /** A value too large to be stored in one array. */
   static final Bytes LARGE = Bytes.utf8("v".repeat(33_000));
 
-  static final StoreLimits SMALL_HISTORY = StoreLimits.DEFAULT.withHistoryBytes(1_000);
-  static final StoreLimits SMALL_QUOTA = SMALL_HISTORY.withStoreBytes(2_000).withHistoryBytes(0);
+  static final StoreLimits SMALL_HISTORY = StoreLimits.DEFAULT.withHistoryBytesMax(1_000);
+  static final StoreLimits SMALL_QUOTA =
+      SMALL_HISTORY.withStoreBytesMax(2_000).withHistoryBytesMax(0);
   static final SessionLimits SMALL_SESSIONS = new SessionLimits(3, 8, 1024, 1024, 1_000);
 
   /** Precedes a value that is not in its pool. */
@@ -65,7 +66,7 @@ final class Structures {
               StoreLimits.DEFAULT,
               SMALL_HISTORY,
               SMALL_QUOTA,
-              SMALL_HISTORY.withStoreBytes(2_000),
+              SMALL_HISTORY.withStoreBytesMax(2_000),
               new StoreLimits(64, 64, 256, 4, 1 << 20, 400, 160, 0, 2048)),
           SessionLimits.class,
           List.of(SessionLimits.DEFAULT, SMALL_SESSIONS, new SessionLimits(1, 1, 1024, 1024, 100)));

@@ -88,7 +88,7 @@ final class ClientPortTarget implements FuzzTarget {
   }
 
   private static TestServer start() {
-    return new TestServer(TestSettings.SERVER.with(new AuthSettings(null, 300, 4, false)));
+    return new TestServer(TestSettings.SERVER.withAuth(new AuthSettings(null, 300, 4, false)));
   }
 
   @Override

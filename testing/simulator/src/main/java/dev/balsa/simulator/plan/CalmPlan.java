@@ -22,7 +22,15 @@ public final class CalmPlan {
 
   /** A network that duplicates, delays, reorders and drops messages. */
   public static final Plan.Network NOISY =
-      new Plan.Network(5 * MILLI, 0.2, 300 * MILLI, 0.05, 0.5, false, true, 0);
+      new Plan.Network(
+          /* delayNanos= */ 5 * MILLI,
+          /* late= */ 0.2,
+          /* lateNanos= */ 300 * MILLI,
+          /* lost= */ 0.05,
+          /* doubled= */ 0.5,
+          /* ordered= */ false,
+          /* noticing= */ true,
+          /* bytesPerSecond= */ 0);
 
   private CalmPlan() {}
 
@@ -36,11 +44,27 @@ public final class CalmPlan {
     return of(
         seed,
         members,
-        new Settings(ELECTION_MILLIS, 30, COMMAND_BYTES_MAX, 4096, 16_384, 65_536, 8192, 1000),
+        new Settings(
+            ELECTION_MILLIS,
+            /* heartbeatMillis= */ 30,
+            COMMAND_BYTES_MAX,
+            /* appendBytesMax= */ 4096,
+            /* windowBytesMax= */ 16_384,
+            /* uncommittedBytesMax= */ 65_536,
+            /* recentBytesMax= */ 8192,
+            /* readsMax= */ 1000),
         new NodeLimits(
-            new NodeLimits.Queues(1 << 20, 1000, 4096, 1 << 20),
-            16_384,
-            new NodeLimits.Timeouts(2000, 20_000, 50, 1000, 2000)),
+            new NodeLimits.Queues(
+                /* proposalBytesMax= */ 1 << 20,
+                /* readsMax= */ 1000,
+                /* peerMessagesMax= */ 4096,
+                /* peerBytesMax= */ 1 << 20),
+            /* applyBytesMax= */ 16_384,
+            NodeLimits.DEFAULT
+                .timeouts()
+                .withRequestTimeoutMillis(2000)
+                .withChangeTimeoutMillis(20_000)
+                .withCloseTimeoutMillis(1000)),
         snapshots,
         LogSettings.DEFAULT
             .withSizes(segmentBytes, COMMAND_BYTES_MAX)
@@ -80,14 +104,13 @@ public final class CalmPlan {
             shipped.electionTimeoutMillis(),
             shipped.heartbeatMillis(),
             commandBytesMax,
-            32 << 10,
-            128 << 10,
-            512 << 10,
-            32 << 10,
+            /* appendBytesMax= */ 32 << 10,
+            /* windowBytesMax= */ 128 << 10,
+            /* uncommittedBytesMax= */ 512 << 10,
+            /* recentBytesMax= */ 32 << 10,
             shipped.readsMax()),
         NodeLimits.DEFAULT,
-        new SnapshotLimits(
-            4 << 10, 0, 64 << 10, SnapshotLimits.DEFAULT.space(), SnapshotLimits.DEFAULT.sending()),
+        SnapshotLimits.DEFAULT.withLog(4 << 10, 0).withWriteBytesPerSecond(64 << 10),
         LogSettings.DEFAULT.withSizes(
             LogSettings.segmentBytesMin(commandBytesMax), commandBytesMax),
         CALM,
@@ -112,12 +135,20 @@ public final class CalmPlan {
         log,
         network,
         new Plan.Disk(MILLI / 2, 0, 0),
-        new Plan.Workload(0, 1, 1, 0, 0, 0, 1, Plan.Port.IDLE),
+        new Plan.Workload(
+            /* clients= */ 0,
+            /* keys= */ 1,
+            /* pauseNanos= */ 1,
+            /* reads= */ 0,
+            /* sets= */ 0,
+            /* deletes= */ 0,
+            /* valueBytesMax= */ 1,
+            Plan.Port.IDLE),
         Map.of(Fault.FLIPPED_BITS, Long.MAX_VALUE),
         leadership,
         MembershipPlan.NONE,
-        0,
-        MILLI / 10,
-        0);
+        /* clockSkew= */ 0,
+        /* turnDelayNanos= */ MILLI / 10,
+        /* safetyNanos= */ 0);
   }
 }

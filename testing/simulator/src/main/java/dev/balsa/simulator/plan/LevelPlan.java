@@ -32,7 +32,7 @@ public final class LevelPlan {
     Map<Fault, Long> faults = new TreeMap<>(plan.faults());
     faults.put(Fault.BUILD_CHANGE, plan.safetyNanos() / plan.machines() / random.between(4, 12));
     faults.put(Fault.UPGRADE, plan.safetyNanos() / random.logUniform(3, 40));
-    return plan.with(plan.network(), plan.disk(), plan.workload(), faults, plan.safetyNanos());
+    return plan.withFaults(faults);
   }
 
   /** Returns a copy in which all members run the current build. */

@@ -13,7 +13,8 @@ import java.util.List;
  */
 public record MembershipPlan(int machines, long changeNanos, boolean rejoins) {
   /** A plan without membership changes. */
-  public static final MembershipPlan NONE = new MembershipPlan(0, 0, false);
+  public static final MembershipPlan NONE =
+      new MembershipPlan(/* machines= */ 0, /* changeNanos= */ 0, /* rejoins= */ false);
 
   private static final long MILLI = 1_000_000;
 

@@ -114,7 +114,11 @@ final class WatchClient implements WatchSink {
     WatchHub hub =
         new WatchHub(
             view,
-            new WatchLimits(random.logUniform(1, 65_536), random.between(1, 20), 2_000, 0, 1 << 20),
+            WatchLimits.DEFAULT
+                .withBatchBytesMax(random.logUniform(1, 65_536))
+                .withBatchChangesMax(random.between(1, 20))
+                .withProgressIntervalMillis(2_000)
+                .withCompactedBytesMax(1 << 20),
             task -> readLater(process, task),
             () -> {});
     connection = new Connection(process, views, views::add, hub, hub.open(this), new ArrayList<>());

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Client sessions: each command is applied once (dissertation §6.3). */
 class SessionStoriesTest {
-  private static final SessionLimits LIMITS = SessionLimits.DEFAULT.withTimeout(3000);
+  private static final SessionLimits LIMITS = SessionLimits.DEFAULT.withTimeoutMillis(3000);
 
   private static void append(Scenario s, ScenarioSession session, String value) {
     CompletableFuture<String> response = session.append(value);
