@@ -154,7 +154,7 @@ final class NewMemberArguments {
         Math.min(
             limits.storeBytesMax(), MemberSettings.quotaBytesMax(Volume.of(memberDirectory())));
     return id != null
-        ? limits.withStoreBytes(quotaBytes)
+        ? limits.withStoreBytesMax(quotaBytes)
         : FlagSettings.defaultStoreLimits(quotaBytes);
   }
 

@@ -42,43 +42,36 @@ public final class FlagSettings {
     HeapPlan.check(configuredHeapBytes());
     // A member must accept the entries of a peer whose heap allows larger requests.
     MemberSettings base = MemberSettings.DEFAULT.withCommandBytes(entryBytes(flags));
-    StoreLimits store = base.store().withCommandBytes(requestBytes(flags));
+    StoreLimits store = base.store().withCommandBytesMax(requestBytes(flags));
     long heapBytes = Runtime.getRuntime().maxMemory();
     long quotaBytes = quotaBytes(flags, MemberAssembly.volume(flags.memberDirectory()));
-    return base.with(base.consensus().withTimes(election, heartbeat).withPriority(priority))
-        .with(
+    return base.withConsensus(
+            base.consensus().withTimes(election, heartbeat).withPriority(priority))
+        .withNode(
             base.node()
                 .withTimeouts(requestMillis(flags), base.node().timeouts().closeTimeoutMillis()))
-        .with(autoCompaction(flags))
-        .with(snapshots(flags, base.snapshots()))
-        .with(scrub(flags))
-        .with(storeMemory(flags, heapBytes))
-        .with(
-            new StoreLimits(
-                REQUEST_BYTES_MAX, // as in etcd, only the size of the request limits a key
-                store.commandBytesMax(),
-                store.commandBytesMax(),
-                (int) flags.clamped(Flag.MAX_TXN_OPS, 1, StoreLimits.TXN_OPS_MAX),
-                quotaBytes,
-                store.responseBytesMax(),
-                scannedKeys(flags),
-                StoreLimits.HISTORY_UNLIMITED,
-                memoryQuotaBytes(flags, heapBytes)));
+        .withCompaction(autoCompaction(flags))
+        .withSnapshots(snapshots(flags, base.snapshots()))
+        .withScrub(scrub(flags))
+        .withMemory(storeMemory(flags, heapBytes))
+        .withStore(
+            store
+                // As in etcd, only the size of the request limits a key.
+                .withKeyBytesMax(REQUEST_BYTES_MAX)
+                .withValueBytesMax(store.commandBytesMax())
+                .withTxnOpsMax((int) flags.clamped(Flag.MAX_TXN_OPS, 1, StoreLimits.TXN_OPS_MAX))
+                .withStoreBytesMax(quotaBytes)
+                .withVisitedKeysMax(scannedKeys(flags))
+                .withHistoryBytesMax(StoreLimits.HISTORY_UNLIMITED)
+                .withMemoryQuotaBytes(memoryQuotaBytes(flags, heapBytes)));
   }
 
   /** Returns the limits of a server with the given quota, a heap of 1 GiB, and no other flags. */
   public static StoreLimits defaultStoreLimits(long quotaBytes) {
-    StoreLimits store = StoreLimits.DEFAULT;
-    return new StoreLimits(
-        REQUEST_BYTES_MAX,
-        store.valueBytesMax(),
-        store.commandBytesMax(),
-        store.txnOpsMax(),
-        quotaBytes,
-        store.responseBytesMax(),
-        store.visitedKeysMax(),
-        StoreLimits.HISTORY_UNLIMITED,
-        store.memoryQuotaBytes());
+    return StoreLimits.DEFAULT
+        .withKeyBytesMax(REQUEST_BYTES_MAX)
+        .withStoreBytesMax(quotaBytes)
+        .withHistoryBytesMax(StoreLimits.HISTORY_UNLIMITED);
   }
 
   static StoreMemory storeMemory(Flags flags, long heapBytes) {
@@ -116,12 +109,8 @@ public final class FlagSettings {
   }
 
   private static SnapshotLimits snapshots(Flags flags, SnapshotLimits base) {
-    SnapshotLimits.Space space = base.space();
     return base.withLog(size(flags, Flag.SNAPSHOT_EVERY), size(flags, Flag.SNAPSHOT_KEPT))
-        .withFree(
-            size(flags, Flag.SNAPSHOT_FREE_MIN),
-            space.lowSpaceEveryBytes(),
-            space.freeCheckMillis())
+        .withSpace(base.space().withFreeBytesMin(size(flags, Flag.SNAPSHOT_FREE_MIN)))
         .withSendBytesPerSecond(size(flags, Flag.SNAPSHOT_RATE))
         .withWriteBytesPerSecond(size(flags, Flag.SNAPSHOT_WRITE_RATE));
   }
@@ -211,10 +200,10 @@ public final class FlagSettings {
     return ServerSettings.DEFAULT
         .withMemoryBytes(memoryBytes(flags))
         .withConnectionsMax(flags.integer(Flag.MAX_CONNECTIONS, 0, 1_000_000))
-        .with(rates(flags))
+        .withRates(rates(flags))
         .withCapacityFor(requestBytes(flags), requestMillis(flags))
-        .with(services(flags))
-        .with(grpc(flags));
+        .withServices(services(flags))
+        .withGrpc(grpc(flags));
   }
 
   private static long memoryBytes(Flags flags) {
@@ -290,8 +279,8 @@ public final class FlagSettings {
 
   private static SessionLimits sessions(Flags flags) {
     long bytes = flags.number(Flag.MAX_SESSION_BYTES, 0, 16L << 30);
-    return ServiceSettings.sessionLimits(
-        flags.integer(Flag.MAX_SESSIONS, 1, 100_000),
-        bytes == 0 ? ServerSettings.DEFAULT.services().sessions().bytesMax() : bytes);
+    return SessionLimits.DEFAULT
+        .withSessionsMax(flags.integer(Flag.MAX_SESSIONS, 1, 100_000))
+        .withBytesMax(bytes == 0 ? ServerSettings.DEFAULT.services().sessions().bytesMax() : bytes);
   }
 }

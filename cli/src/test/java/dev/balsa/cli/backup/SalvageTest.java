@@ -33,7 +33,7 @@ class SalvageTest {
 
   private final MemberConfig cluster =
       MemberConfig.at("127.0.0.1:" + Ports.reserve())
-          .settings(InProcessMember.SETTINGS.with(new StoreMemory(0, 1 << 20, 1 << 20)))
+          .settings(InProcessMember.SETTINGS.withMemory(new StoreMemory(0, 1 << 20, 1 << 20)))
           .machine(Sum::new);
   private long revision;
 

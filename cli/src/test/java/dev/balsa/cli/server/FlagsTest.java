@@ -7,9 +7,9 @@ import dev.balsa.cli.Run;
 import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.Volume;
+import dev.balsa.node.sessions.SessionLimits;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.ServerSettings;
-import dev.balsa.server.config.ServiceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -142,7 +142,7 @@ class FlagsTest {
         .isEqualTo(ServerSettings.DEFAULT.services().sessions());
     Flags limited = flags("--max-sessions=7 --max-session-bytes=2MiB");
     assertThat(FlagSettings.server(limited).services().sessions())
-        .isEqualTo(ServiceSettings.sessionLimits(7, 2 << 20));
+        .isEqualTo(SessionLimits.DEFAULT.withSessionsMax(7).withBytesMax(2 << 20));
   }
 
   @Test

@@ -29,12 +29,12 @@ public final class InProcessMember {
 
   public static final MemberSettings SETTINGS =
       MemberSettings.DEFAULT
-          .with(
+          .withMemory(
               TinyTables.ENABLED
                   ? new StoreMemory(0, TinyTables.CACHE_BYTES, TinyTables.SPILL_BYTES)
                   : MemberSettings.DEFAULT.memory())
-          .with(MemberSettings.DEFAULT.consensus().withTimes(ELECTION_MILLIS, 80))
-          .with(
+          .withConsensus(MemberSettings.DEFAULT.consensus().withTimes(ELECTION_MILLIS, 80))
+          .withNode(
               new NodeLimits(
                   NODE.queues(),
                   NODE.applyBytesMax(),
@@ -79,9 +79,13 @@ public final class InProcessMember {
       throw new AssertionError(e);
     }
     MemberSettings member =
-        config.cluster().memberSettings().with(SETTINGS.consensus()).with(SETTINGS.node());
+        config
+            .cluster()
+            .memberSettings()
+            .withConsensus(SETTINGS.consensus())
+            .withNode(SETTINGS.node());
     if (TinyTables.ENABLED) {
-      member = member.with(SETTINGS.memory());
+      member = member.withMemory(SETTINGS.memory());
     }
     return Server.start(
         new ServerConfig(

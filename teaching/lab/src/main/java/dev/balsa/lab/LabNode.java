@@ -139,8 +139,8 @@ public final class LabNode implements Server.Lifecycle {
     ServerSettings server =
         ServerSettings.DEFAULT.withCapacityFor(
             settings.store().commandBytesMax(), settings.node().timeouts().requestTimeoutMillis());
-    return ServerConfig.of(
-        cluster, node, layout.client(node), server.with(ServiceSettings.Events.UNGATED));
+    ServiceSettings services = server.services().withEvents(ServiceSettings.Events.UNGATED);
+    return ServerConfig.of(cluster, node, layout.client(node), server.withServices(services));
   }
 
   private int run(ServerConfig config) {

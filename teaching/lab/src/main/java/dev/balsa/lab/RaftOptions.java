@@ -71,16 +71,17 @@ final class RaftOptions {
     int requestMillis = Math.max(timeouts.requestTimeoutMillis(), 3 * electionMillis);
     // The heap holds the store, twice during a snapshot, and also its mirrors.
     long quotaBytes = Math.min(base.store().storeBytesMax(), Runtime.getRuntime().maxMemory() / 4);
-    return base.with(base.snapshots().withLog(snapshotEveryBytes, snapshotKeptBytes))
-        .with(base.store().withStoreBytes(quotaBytes))
+    return base.withSnapshots(base.snapshots().withLog(snapshotEveryBytes, snapshotKeptBytes))
+        .withStore(base.store().withStoreBytesMax(quotaBytes))
         // As in Figure 2, a node applies only the entries in its own log on disk.
-        .with(base.consensus().withTimes(electionMillis, heartbeatMillis).withUnsyncedBytes(0))
+        .withConsensus(
+            base.consensus().withTimes(electionMillis, heartbeatMillis).withUnsyncedBytes(0))
         // Stopping a lab node simulates a crash, so disable leadership transfer.
-        .with(
+        .withNode(
             base.node()
                 .withTimeouts(requestMillis, timeouts.closeTimeoutMillis())
                 .withTransferTimeout(0))
         // The mirrors read the whole store from the stream of a snapshot.
-        .with(base.memory().withMemoryBytes(StoreMemory.UNLIMITED));
+        .withMemory(base.memory().withMemoryBytes(StoreMemory.UNLIMITED));
   }
 }

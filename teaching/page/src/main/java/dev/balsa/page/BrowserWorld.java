@@ -55,10 +55,18 @@ public final class BrowserWorld {
                 seed,
                 members,
                 new Settings(
-                    electionMillis, heartbeatMillis, KIB, KIB, KIB, 16 * KIB, 256 * KIB, 8),
+                    electionMillis,
+                    heartbeatMillis,
+                    /* commandBytesMax= */ KIB,
+                    /* appendBytesMax= */ KIB,
+                    /* windowBytesMax= */ KIB,
+                    /* uncommittedBytesMax= */ 16 * KIB,
+                    /* recentBytesMax= */ 256 * KIB,
+                    /* readsMax= */ 8),
                 new Plan.Links(delayMicrosMin, delayMicrosMax, 0, 0),
                 new Plan.Disks(syncMicrosMin, syncMicrosMax),
-                new Plan.Load(0, 1, 24),
+                new Plan.Load(
+                    /* pauseMicrosMax= */ 0, /* commandsMax= */ 1, /* commandBytesMax= */ 24),
                 new Plan.FaultSchedule(0, DAY_MILLIS, 0)));
     world = fresh;
     lines = new EventLines(fresh);

@@ -50,10 +50,17 @@ public final class Lockstep {
                 256L * bytes,
                 256L * bytes,
                 256),
-            new Plan.Links(1, 1, 0, 0),
+            new Plan.Links(
+                /* delayMicrosMin= */ 1,
+                /* delayMicrosMax= */ 1,
+                /* lostPerMille= */ 0,
+                /* doubledPerMille= */ 0),
             new Plan.Disks(1, 1),
-            new Plan.Load(0, 1, 24),
-            new Plan.FaultSchedule(0, 86_400_000, 0));
+            new Plan.Load(/* pauseMicrosMax= */ 0, /* commandsMax= */ 1, /* commandBytesMax= */ 24),
+            new Plan.FaultSchedule(
+                /* pauseMillisMax= */ 0,
+                /* faultPhaseMillis= */ 86_400_000,
+                /* settlingMillis= */ 0));
     world = new World(plan, true, listener);
     world.withholdHints();
     lines = new EventLines(world);
