@@ -14,7 +14,7 @@ class RecipeRunnerTest {
   void everyWorkloadCompletes(@TempDir Path directory) throws Exception {
     MemberSettings settings =
         MemberSettings.DEFAULT
-            .with(MemberSettings.DEFAULT.node().withTimeouts(120_000, 120_000))
+            .withNode(MemberSettings.DEFAULT.node().withTimeouts(120_000, 120_000))
             .withLeaseSeconds(600);
     try (var cluster = RecipeRunner.startCluster(directory, settings)) {
       RecipeRunner runner = new RecipeRunner(cluster.members());
