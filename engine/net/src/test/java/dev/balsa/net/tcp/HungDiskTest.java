@@ -10,7 +10,6 @@ import dev.balsa.core.RoleName;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.segments.SegmentedLog;
-import dev.balsa.net.HangingDisk;
 import dev.balsa.net.NetListener;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
@@ -18,39 +17,34 @@ import dev.balsa.node.NodeStatus;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
+import dev.balsa.testing.files.Volume;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A leader with a hung disk must step down (B48). Nodes, threads, sockets, and files are real; only
- * one disk's syncs block until the test releases them.
+ * A leader with a hung disk must step down (B48). Nodes, threads, and sockets are real. The files
+ * are in memory, and one member's syncs block until the test releases them.
  */
 @SystemTest
 class HungDiskTest {
-
-  @TempDir Path root;
-
   private final Members members = new Members(3);
   private final List<Member> all = new ArrayList<>();
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
 
   /** A node with its disk, its applied commands, and a count of the AppendEntries that it sent. */
   private static final class Member implements NodeObserver {
     final List<String> applied = new ArrayList<>();
     final AtomicInteger appendsSent = new AtomicInteger();
-    final HangingDisk disk;
+    final Volume volume = new Volume();
     final RaftNode node;
 
-    Member(long id, Path directory, Members members) throws IOException {
-      Files.createDirectory(directory);
-      disk = new HangingDisk(FileDisk.at(directory));
+    Member(long id, Members members) throws IOException {
+      FileDisk disk = FileDisk.at(volume.root());
       node =
           RaftNode.start(
               Members.nodeSettings(id, id),
@@ -97,13 +91,17 @@ class HungDiskTest {
   void b48LeaderWithHungDiskIsReplacedAndRejoinsAsFollower() throws Exception {
     try {
       for (long id = 1; id <= 3; id++) {
-        all.add(new Member(id, root.resolve("member-" + id), members));
+        all.add(new Member(id, members));
       }
       Await.until("a leader", () -> all.stream().anyMatch(Member::leads));
       Member old = all.stream().filter(Member::leads).findFirst().orElseThrow();
       old.write("before");
 
-      old.disk.hang();
+      old.volume.listen((step, needsSpace) -> {
+        if (step.startsWith("sync ")) {
+          released.join();
+        }
+      });
       long hungNanos = System.nanoTime();
       CompletableFuture<Bytes> caught = old.node.propose(Bytes.utf8("caught"));
       Await.until("the leader steps down", () -> !old.leads());
@@ -125,7 +123,7 @@ class HungDiskTest {
       assertThat(read).isNotDone();
       assertThat(old.leads()).isFalse();
 
-      old.disk.release();
+      released.complete(null);
       assertThat(Await.result(read)).contains("before", "meanwhile");
       Await.until("the pending command completes", caught::isDone);
       assertThat(old.node.status().role()).isEqualTo(RoleName.FOLLOWER);
@@ -133,7 +131,7 @@ class HungDiskTest {
       old.write("after");
       assertThat(old.read()).isEqualTo(next.read()).endsWith("after");
     } finally {
-      all.forEach(member -> member.disk.release());
+      released.complete(null);
       all.forEach(member -> member.node.close());
     }
   }

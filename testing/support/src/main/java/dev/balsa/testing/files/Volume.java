@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Files and directories in memory, with a record of what is durable. A file's content is durable
  * once the file is synced, and a name once its directory is synced. A rename is atomic, and durable
- * once either directory is synced. Not thread-safe.
+ * once either directory is synced. Thread-safe, provided that each file has one writer at a time.
  */
 @SuppressWarnings("ByteBufferBackingArray") // Each buffer wraps a whole array.
 public final class Volume {
   private static final int ROOT = 1;
   private static final int SECTOR_BYTES = 512;
 
-  /** Is called before each write or sync, and may fail it. */
+  /** Is called before each write or sync, and may fail it. It may also block a sync. */
   public interface Listener {
     /** Receives a step such as "write /data/identity". */
     void before(String step, boolean needsSpace) throws IOException;
@@ -69,7 +69,7 @@ public final class Volume {
   private final SortedMap<Integer, Content> files = new TreeMap<>();
 
   private int lastInode = ROOT;
-  private Listener listener = (step, needsSpace) -> {};
+  private volatile Listener listener = (step, needsSpace) -> {};
 
   /** Returns the root directory. */
   public Path root() {
@@ -82,7 +82,7 @@ public final class Volume {
   }
 
   /** Returns what a process finds after this one was killed. Unsynced changes stay unsynced. */
-  Volume copy() {
+  synchronized Volume copy() {
     Volume copy = new Volume();
     changes.forEach(copy::apply);
     copy.files.putAll(files);
@@ -94,7 +94,7 @@ public final class Volume {
    * Returns outcomes of a power failure. Of the unsynced names and files, they keep none, all, only
    * one, or all but one. The last one keeps all names and tears all files.
    */
-  List<Volume> afterPowerFailures() {
+  synchronized List<Volume> afterPowerFailures() {
     long unsynced =
         changes.stream().filter(change -> !change.isSynced).count()
             + files.values().stream().filter(Content::isDirty).count();
@@ -109,7 +109,7 @@ public final class Volume {
   }
 
   /** Returns a synced copy with the selected unsynced names and files. */
-  Volume keeping(IntPredicate isKept, boolean tears) {
+  synchronized Volume keeping(IntPredicate isKept, boolean tears) {
     Volume copy = new Volume();
     int position = 0;
     for (Change change : changes) {
@@ -139,7 +139,7 @@ public final class Volume {
     }
   }
 
-  int inode(Path path) throws NoSuchFileException {
+  synchronized int inode(Path path) throws NoSuchFileException {
     Integer inode = path.getParent() == null ? Integer.valueOf(ROOT) : names.get(name(path));
     if (inode == null) {
       throw new NoSuchFileException(path.toString());
@@ -152,15 +152,15 @@ public final class Volume {
         inode(Objects.requireNonNull(path.getParent())), String.valueOf(path.getFileName()));
   }
 
-  boolean exists(Path path) throws NoSuchFileException {
+  synchronized boolean exists(Path path) throws NoSuchFileException {
     return path.getParent() == null || names.containsKey(name(path));
   }
 
-  boolean isDirectory(int inode) {
+  synchronized boolean isDirectory(int inode) {
     return !files.containsKey(inode);
   }
 
-  List<Path> list(Path directory) throws NoSuchFileException {
+  synchronized List<Path> list(Path directory) throws NoSuchFileException {
     int inode = inode(directory);
     return names.keySet().stream()
         .filter(name -> name.directory == inode)
@@ -170,7 +170,7 @@ public final class Volume {
         .toList();
   }
 
-  void create(Path path, boolean isDirectory) throws IOException {
+  synchronized void create(Path path, boolean isDirectory) throws IOException {
     int inode = ++lastInode;
     link(path, inode);
     if (!isDirectory) {
@@ -178,7 +178,7 @@ public final class Volume {
     }
   }
 
-  void link(Path path, int inode) throws IOException {
+  synchronized void link(Path path, int inode) throws IOException {
     if (exists(path)) {
       throw new FileAlreadyExistsException(path.toString());
     }
@@ -186,34 +186,37 @@ public final class Volume {
     apply(new Change(null, name(path), inode, false));
   }
 
-  void rename(Path from, Path to) throws IOException {
+  synchronized void rename(Path from, Path to) throws IOException {
     Change change = new Change(name(from), name(to), inode(from), false);
     listener.before("rename " + from + " to " + to, true);
     apply(change);
   }
 
-  void delete(Path path) throws IOException {
+  synchronized void delete(Path path) throws IOException {
     Change change = new Change(name(path), null, inode(path), false);
     listener.before("delete " + path, false);
     apply(change);
   }
 
   /** Returns a file's content, which the caller must not modify. */
-  byte[] read(int inode) {
+  synchronized byte[] read(int inode) {
     return content(inode).current.array();
   }
 
-  void write(Path path, int inode, byte[] bytes) throws IOException {
+  synchronized void write(Path path, int inode, byte[] bytes) throws IOException {
     listener.before("write " + path, bytes.length > read(inode).length);
     files.put(inode, new Content(content(inode).synced, ByteBuffer.wrap(bytes)));
   }
 
   void sync(Path path, int inode) throws IOException {
+    // The listener runs outside the lock, so that other threads can read while a sync hangs.
     listener.before("sync " + path, false);
-    if (isDirectory(inode)) {
-      changes.replaceAll(change -> change.afterSync(inode));
-    } else {
-      files.put(inode, new Content(content(inode).current, content(inode).current));
+    synchronized (this) {
+      if (isDirectory(inode)) {
+        changes.replaceAll(change -> change.afterSync(inode));
+      } else {
+        files.put(inode, new Content(content(inode).current, content(inode).current));
+      }
     }
   }
 
