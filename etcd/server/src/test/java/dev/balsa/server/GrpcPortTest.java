@@ -17,8 +17,8 @@ import dev.balsa.etcd.rpc.PutResponse;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.net.Security;
 import dev.balsa.server.config.RateLimits;
-import dev.balsa.server.stepped.SteppedCluster;
-import dev.balsa.server.stepped.SteppedCluster.Kind;
+import dev.balsa.server.stepped.AutoSteppedCluster;
+import dev.balsa.server.stepped.AutoSteppedCluster.Kind;
 import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.testing.SystemTest;
 import io.grpc.Metadata;
@@ -118,7 +118,7 @@ class GrpcPortTest {
 
   @Test
   void learnerServesOnlySerializableReads() throws Exception {
-    SteppedCluster cluster = TestServer.ledByMember2(Kind.LOW_PRIORITY, 2);
+    AutoSteppedCluster cluster = TestServer.ledByMember2(Kind.LOW_PRIORITY, 2);
     addLearner(cluster);
     try (GrpcTestServer port = new GrpcTestServer(new TestServer(cluster))) {
       assertThat(port.range(ALL.toBuilder().setSerializable(true).build()).getCount()).isZero();
@@ -179,12 +179,12 @@ class GrpcPortTest {
     return put;
   }
 
-  private static void addLearner(SteppedCluster cluster) {
+  private static void addLearner(AutoSteppedCluster cluster) {
     cluster.await(
         cluster
             .member(2)
             .node()
-            .changeMembers(members -> members.withLearner(1, SteppedCluster.address(1))));
+            .changeMembers(members -> members.withLearner(1, AutoSteppedCluster.address(1))));
     cluster.advanceUntil(
         "member 1 has become a learner",
         () -> cluster.member(1).node().status().members().configuration().isMember(1));
@@ -213,7 +213,7 @@ class GrpcPortTest {
   /** The cluster's early entries may predate the enabling of authentication. */
   @Test
   void newMemberDoesNotServeStateFromBeforeItWasAdded() {
-    SteppedCluster cluster = TestServer.ledByMember2(Kind.LOW_PRIORITY, 2);
+    AutoSteppedCluster cluster = TestServer.ledByMember2(Kind.LOW_PRIORITY, 2);
     cluster.await(cluster.member(2).propose(StaleMember.put("early", "", 0)));
     cluster.member(1).inject(Fault.NO_READ_INDEX, Fault.INSTANT_TIMEOUTS);
     RangeRequest local = ALL.toBuilder().setSerializable(true).build();

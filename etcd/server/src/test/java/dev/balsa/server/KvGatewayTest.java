@@ -9,7 +9,7 @@ import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.events.EventHub;
-import dev.balsa.server.stepped.SteppedCluster.Kind;
+import dev.balsa.server.stepped.AutoSteppedCluster.Kind;
 import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.testing.SystemTest;
 import dev.balsa.testing.TinyTables;

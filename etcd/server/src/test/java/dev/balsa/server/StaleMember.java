@@ -30,7 +30,7 @@ import dev.balsa.server.rpc.EtcdIds;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.WorkerPool;
-import dev.balsa.server.stepped.SteppedCluster;
+import dev.balsa.server.stepped.AutoSteppedCluster;
 import dev.balsa.server.stepped.SteppedMember;
 import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.testing.Await;
@@ -70,9 +70,9 @@ final class StaleMember implements AutoCloseable {
   private static final DefaultEventExecutor LOOP =
       new DefaultEventExecutor(new DefaultThreadFactory("stale-member", true));
 
-  final SteppedCluster cluster = new SteppedCluster(16 << 10, 1, 2, 3);
-  final SteppedMember member = cluster.start(1, SteppedCluster.Kind.HIGH_PRIORITY);
-  final SteppedMember other = cluster.start(2, SteppedCluster.Kind.HIGH_PRIORITY);
+  final AutoSteppedCluster cluster = new AutoSteppedCluster(16 << 10, 1, 2, 3);
+  final SteppedMember member = cluster.start(1, AutoSteppedCluster.Kind.HIGH_PRIORITY);
+  final SteppedMember other = cluster.start(2, AutoSteppedCluster.Kind.HIGH_PRIORITY);
   final ServedMember served;
   private final ClientLimits limits = new ClientLimits(SETTINGS.rates(), () -> 0, line -> {});
   final WorkerPool workers = new WorkerPool("stale-worker", 3, limits.tracker(), () -> 0);
@@ -83,7 +83,7 @@ final class StaleMember implements AutoCloseable {
 
   /** Starts a cluster with member 1 as the leader, and writes the old history. */
   StaleMember(boolean authEnabled) {
-    cluster.start(3, SteppedCluster.Kind.LOW_PRIORITY);
+    cluster.start(3, AutoSteppedCluster.Kind.LOW_PRIORITY);
     cluster.elect(1);
     oldHistory(authEnabled);
     served =
@@ -155,7 +155,7 @@ final class StaleMember implements AutoCloseable {
     cluster
         .member(other.node().coreStatus().leader())
         .node()
-        .changeMembers(members -> members.withLearner(4, SteppedCluster.address(4)));
+        .changeMembers(members -> members.withLearner(4, AutoSteppedCluster.address(4)));
     cluster.advanceUntil(
         "member 4 is a learner",
         () ->

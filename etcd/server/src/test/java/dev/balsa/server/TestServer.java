@@ -19,8 +19,8 @@ import dev.balsa.server.events.EventHub;
 import dev.balsa.server.rpc.EtcdIds;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.rpc.ServedMember;
-import dev.balsa.server.stepped.SteppedCluster;
-import dev.balsa.server.stepped.SteppedCluster.Kind;
+import dev.balsa.server.stepped.AutoSteppedCluster;
+import dev.balsa.server.stepped.AutoSteppedCluster.Kind;
 import dev.balsa.server.stepped.SteppedMember;
 import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.testing.Await;
@@ -34,8 +34,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server on a free port for member 1 of a {@link SteppedCluster}. By default, that member is the
- * leader.
+ * A server on a free port for member 1 of a {@link AutoSteppedCluster}. By default, that member is
+ * the leader.
  */
 public final class TestServer implements AutoCloseable {
   volatile Optional<String> snapshotProblem = Optional.empty();
@@ -46,7 +46,7 @@ public final class TestServer implements AutoCloseable {
   /** The host name that {@link RawHttp} sends. */
   private static final Set<String> HOSTS = Set.of("h");
 
-  public final SteppedCluster cluster;
+  public final AutoSteppedCluster cluster;
   public final SteppedMember local;
   public final EventHub events;
   private final ServedMember member;
@@ -86,20 +86,20 @@ public final class TestServer implements AutoCloseable {
     this(ledByMember1(), settings, limits, events, System::nanoTime);
   }
 
-  public TestServer(SteppedCluster cluster) {
+  public TestServer(AutoSteppedCluster cluster) {
     this(cluster, TestSettings.SERVER);
   }
 
-  public TestServer(SteppedCluster cluster, ServerSettings settings) {
+  public TestServer(AutoSteppedCluster cluster, ServerSettings settings) {
     this(cluster, settings, System::nanoTime);
   }
 
-  public TestServer(SteppedCluster cluster, ServerSettings settings, LongSupplier nanoClock) {
+  public TestServer(AutoSteppedCluster cluster, ServerSettings settings, LongSupplier nanoClock) {
     this(cluster, settings, StoreLimits.DEFAULT, new EventHub(1, Bytes::utf8), nanoClock);
   }
 
   private TestServer(
-      SteppedCluster cluster,
+      AutoSteppedCluster cluster,
       ServerSettings settings,
       StoreLimits limits,
       EventHub events,
@@ -149,8 +149,8 @@ public final class TestServer implements AutoCloseable {
   }
 
   /** The term is 3, so that tests can distinguish it from the member ID and the first revisions. */
-  private static SteppedCluster ledByMember1() {
-    SteppedCluster cluster = new SteppedCluster(SEGMENT_BYTES, 1, 2);
+  private static AutoSteppedCluster ledByMember1() {
+    AutoSteppedCluster cluster = new AutoSteppedCluster(SEGMENT_BYTES, 1, 2);
     SteppedMember leader = cluster.start(1, Kind.HIGH_PRIORITY);
     cluster.start(2, Kind.LOW_PRIORITY);
     cluster.elect(1);
@@ -162,17 +162,17 @@ public final class TestServer implements AutoCloseable {
     return cluster;
   }
 
-  /** Returns a cluster of one member; see {@link SteppedCluster#start(long, Store)}. */
-  public static SteppedCluster alone(Store store) {
-    SteppedCluster cluster = new SteppedCluster(SEGMENT_BYTES, 1);
+  /** Returns a cluster of one member; see {@link AutoSteppedCluster#start(long, Store)}. */
+  public static AutoSteppedCluster alone(Store store) {
+    AutoSteppedCluster cluster = new AutoSteppedCluster(SEGMENT_BYTES, 1);
     cluster.start(1, store);
     cluster.elect(1);
     return cluster;
   }
 
   /** Returns a cluster of members 1 and 2. Unless it is a voter, member 1 waits to be added. */
-  public static SteppedCluster ledByMember2(Kind member1, long... voters) {
-    SteppedCluster cluster = new SteppedCluster(SEGMENT_BYTES, voters);
+  public static AutoSteppedCluster ledByMember2(Kind member1, long... voters) {
+    AutoSteppedCluster cluster = new AutoSteppedCluster(SEGMENT_BYTES, voters);
     cluster.start(1, member1);
     cluster.start(2, Kind.HIGH_PRIORITY);
     cluster.elect(2);

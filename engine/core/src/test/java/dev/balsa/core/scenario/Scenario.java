@@ -13,8 +13,8 @@ import dev.balsa.core.RoleName;
 import dev.balsa.core.Settings;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.core.Trace;
-import dev.balsa.core.world.SimDisk;
 import dev.balsa.core.world.SimServer;
+import dev.balsa.core.world.SimStorage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -244,7 +244,7 @@ final class Scenario {
   }
 
   private void sync(SimServer server, int count) {
-    SimDisk.Synced synced = server.disk().sync(count);
+    SimStorage.Synced synced = server.disk().sync(count);
     for (Message message : synced.thenSend()) {
       print(server, "disk sends " + Trace.line(message));
       send(message);

@@ -16,7 +16,7 @@ public final class SimServer {
   private final long id;
   private final Configuration configuration;
   private final Settings settings;
-  private final SimDisk disk = new SimDisk();
+  private final SimStorage disk = new SimStorage();
   private final List<Entry> memory = new ArrayList<>();
   private @Nullable Raft raft;
   private int starts;
@@ -31,7 +31,7 @@ public final class SimServer {
     return id;
   }
 
-  public SimDisk disk() {
+  public SimStorage disk() {
     return disk;
   }
 
@@ -94,7 +94,7 @@ public final class SimServer {
 
   private void remember(Effect.Persist persist) {
     LogId start = persist.start();
-    if (start != null && !SimDisk.holds(memory, start)) {
+    if (start != null && !SimStorage.holds(memory, start)) {
       memory.clear();
       memory.addAll(disk.snapshotEntries().subList(0, (int) start.index()));
     }

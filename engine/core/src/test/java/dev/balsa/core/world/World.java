@@ -367,7 +367,7 @@ public final class World {
   private void sync(SimServer server) {
     int waiting = server.disk().waiting();
     int count = random.nextInt(3) == 0 ? 1 + random.nextInt(waiting) : waiting;
-    SimDisk.Synced synced = server.disk().sync(count);
+    SimStorage.Synced synced = server.disk().sync(count);
     for (Message message : synced.thenSend()) {
       invariants.released(server, message);
       send(message);

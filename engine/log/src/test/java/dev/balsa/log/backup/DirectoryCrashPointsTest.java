@@ -28,7 +28,7 @@ import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.files.CrashPoints;
 import dev.balsa.testing.files.CrashPoints.Result;
-import dev.balsa.testing.files.Volume;
+import dev.balsa.testing.files.MemoryVolume;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -197,7 +197,7 @@ class DirectoryCrashPointsTest {
   @ParameterizedTest
   @CsvSource({"1, 1", "2, 1", "1, 10", "2, 10"})
   void memberWritesWhileBackupCopiesSegment(int segment, long snapshotIndex) throws IOException {
-    Volume volume = new Volume();
+    MemoryVolume volume = new MemoryVolume();
     Path directory = volume.root().resolve("data");
     Path backup = volume.root().resolve("backup");
     fill(directory);
@@ -224,7 +224,7 @@ class DirectoryCrashPointsTest {
 
   @Test
   void backupTransfersEachFileOnceWhileTheMemberReplacesOthers() throws IOException {
-    Volume volume = new Volume();
+    MemoryVolume volume = new MemoryVolume();
     Path directory = volume.root().resolve("data");
     Path backup = volume.root().resolve("backup");
     fill(directory);

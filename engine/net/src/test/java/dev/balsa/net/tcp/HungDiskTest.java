@@ -17,7 +17,7 @@ import dev.balsa.node.NodeStatus;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
-import dev.balsa.testing.files.Volume;
+import dev.balsa.testing.files.MemoryVolume;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ class HungDiskTest {
   private static final class Member implements NodeObserver {
     final List<String> applied = new ArrayList<>();
     final AtomicInteger appendsSent = new AtomicInteger();
-    final Volume volume = new Volume();
+    final MemoryVolume volume = new MemoryVolume();
     final RaftNode node;
 
     Member(long id, Members members) throws IOException {

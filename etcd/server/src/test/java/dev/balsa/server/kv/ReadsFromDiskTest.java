@@ -28,7 +28,7 @@ import dev.balsa.log.files.DeletedFileException;
 import dev.balsa.server.GrpcTestServer;
 import dev.balsa.server.TestServer;
 import dev.balsa.server.TestSettings;
-import dev.balsa.server.stepped.SteppedCluster;
+import dev.balsa.server.stepped.AutoSteppedCluster;
 import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -58,7 +58,7 @@ class ReadsFromDiskTest {
           .build();
 
   private final ManualTables tables = new ManualTables();
-  private final SteppedCluster cluster = TestServer.alone(tables.store);
+  private final AutoSteppedCluster cluster = TestServer.alone(tables.store);
   private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
 
   @AutoClose

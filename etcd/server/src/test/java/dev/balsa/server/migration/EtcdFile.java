@@ -11,7 +11,7 @@ import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.files.StateDirectory;
 import dev.balsa.server.TextClient;
-import dev.balsa.testing.files.Volume;
+import dev.balsa.testing.files.MemoryVolume;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -70,12 +70,12 @@ enum EtcdFile {
 
   static StoreBuilder builderInMemory() {
     return new StoreBuilder(
-        TableSettings.IN_MEMORY, new StateDirectory(FileDisk.at(new Volume().root())));
+        TableSettings.IN_MEMORY, new StateDirectory(FileDisk.at(new MemoryVolume().root())));
   }
 
   static StoreBuilder builderWithTables(int spillChanges) {
     return new StoreBuilder(
-        tinyTables(spillChanges), new StateDirectory(FileDisk.at(new Volume().root())));
+        tinyTables(spillChanges), new StateDirectory(FileDisk.at(new MemoryVolume().root())));
   }
 
   /** Returns settings with which a few pairs make many tables. */

@@ -24,7 +24,7 @@ import dev.balsa.log.files.StateDirectory;
 import dev.balsa.server.migration.bbolt.BboltRules;
 import dev.balsa.server.migration.bbolt.BboltWriter;
 import dev.balsa.server.migration.bbolt.Bucket;
-import dev.balsa.testing.files.Volume;
+import dev.balsa.testing.files.MemoryVolume;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -120,7 +120,7 @@ class EtcdSnapshotTest {
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "EMPTY")
   void tablesChangeNeitherImportNorExport(EtcdFile file) throws IOException {
     StoreView expected = file.read(directory);
-    Disk disk = FileDisk.at(new Volume().root());
+    Disk disk = FileDisk.at(new MemoryVolume().root());
     StateDirectory tables = new StateDirectory(disk);
     TableSettings settings = EtcdFile.tinyTables(1 + (int) expected.keyCount() / 8);
     StoreBuilder.Built built = file.read(directory, new StoreBuilder(settings, tables));

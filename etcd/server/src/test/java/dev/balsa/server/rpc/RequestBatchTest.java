@@ -6,7 +6,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.PutRequest;
-import dev.balsa.server.stepped.SteppedCluster;
+import dev.balsa.server.stepped.AutoSteppedCluster;
 import dev.balsa.server.stepped.SteppedMember;
 import dev.balsa.server.stepped.SteppedMember.Fault;
 import java.util.ArrayDeque;
@@ -18,8 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class RequestBatchTest {
-  private final SteppedCluster cluster = new SteppedCluster(16 << 10, 1);
-  private final SteppedMember member = cluster.start(1, SteppedCluster.Kind.HIGH_PRIORITY);
+  private final AutoSteppedCluster cluster = new AutoSteppedCluster(16 << 10, 1);
+  private final SteppedMember member = cluster.start(1, AutoSteppedCluster.Kind.HIGH_PRIORITY);
   private final Queue<Runnable> loop = new ArrayDeque<>();
   private long nowNanos;
   private final RequestBatch batch =

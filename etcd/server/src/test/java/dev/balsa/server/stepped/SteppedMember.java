@@ -40,7 +40,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A member of a {@link SteppedCluster}, and the faults that a test can inject. Thread-safe. */
+/** A member of a {@link AutoSteppedCluster}, and the faults that a test can inject. Thread-safe. */
 public final class SteppedMember {
   /** A condition that lasts until {@link #heal}. */
   public enum Fault {
@@ -60,7 +60,7 @@ public final class SteppedMember {
     INSTANT_TIMEOUTS
   }
 
-  private final SteppedCluster cluster;
+  private final AutoSteppedCluster cluster;
   private final Store store;
   private final @Nullable FileState fileState;
   private final Sessions sessions;
@@ -72,7 +72,7 @@ public final class SteppedMember {
   private volatile Consumer<Bytes> beforeProposal = command -> {};
 
   SteppedMember(
-      SteppedCluster cluster, NodeSettings settings, LogSettings log, @Nullable Store manual) {
+      AutoSteppedCluster cluster, NodeSettings settings, LogSettings log, @Nullable Store manual) {
     store = manual != null ? manual : newStore();
     fileState = manual != null ? null : store.fileState();
     sessions = new Sessions(new ObservedStore());
@@ -229,7 +229,7 @@ public final class SteppedMember {
         }
         cluster.runUntilIdle();
         if (faults.contains(Fault.INSTANT_TIMEOUTS)) {
-          advanceClock(2 * SteppedCluster.REQUEST_TIMEOUT_MILLIS);
+          advanceClock(2 * AutoSteppedCluster.REQUEST_TIMEOUT_MILLIS);
           cluster.runUntilIdle();
         }
         if (duty == Scheduler.Duty.CONSENSUS) {

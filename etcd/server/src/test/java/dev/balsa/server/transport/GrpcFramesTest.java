@@ -12,7 +12,7 @@ import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.kv.ManualTables;
-import dev.balsa.server.stepped.SteppedCluster;
+import dev.balsa.server.stepped.AutoSteppedCluster;
 import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.util.List;
@@ -55,7 +55,7 @@ class GrpcFramesTest {
     int calls = 120;
     int valueBytes = 60_000;
     ManualTables tables = new ManualTables();
-    SteppedCluster cluster = TestServer.alone(tables.store);
+    AutoSteppedCluster cluster = TestServer.alone(tables.store);
     ServerSettings settings = TestSettings.SERVER.withMemoryBytes(4 << 20);
     CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
     // The clock stands still, so the connection never counts as stalled.

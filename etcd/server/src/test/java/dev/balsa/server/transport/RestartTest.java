@@ -21,8 +21,8 @@ import dev.balsa.server.GrpcTestServer;
 import dev.balsa.server.RawHttp;
 import dev.balsa.server.TestServer;
 import dev.balsa.server.rpc.RpcMethod;
-import dev.balsa.server.stepped.SteppedCluster;
-import dev.balsa.server.stepped.SteppedCluster.Kind;
+import dev.balsa.server.stepped.AutoSteppedCluster;
+import dev.balsa.server.stepped.AutoSteppedCluster.Kind;
 import dev.balsa.server.stepped.SteppedMember;
 import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.server.transport.RawHttp2.Frame;
@@ -48,7 +48,7 @@ class RestartTest {
 
   @Test
   void onlyBalsaClientCanConnectBeforeStateIsLoaded() throws IOException {
-    SteppedCluster cluster = TestServer.ledByMember2(Kind.LOW_PRIORITY, 1, 2);
+    AutoSteppedCluster cluster = TestServer.ledByMember2(Kind.LOW_PRIORITY, 1, 2);
     cluster.isolate(1);
     try (GrpcTestServer port = new GrpcTestServer(new TestServer(cluster));
         RawHttp2 client = new RawHttp2(port.served)) {
@@ -93,7 +93,7 @@ class RestartTest {
   @Test
   @SystemTest
   void overwrittenWriteIsProposedAgainExceptForBalsaClient() throws IOException {
-    SteppedCluster cluster = new SteppedCluster(2 << 20, 1, 2, 3);
+    AutoSteppedCluster cluster = new AutoSteppedCluster(2 << 20, 1, 2, 3);
     LongStream.of(1, 2, 3).forEach(id -> cluster.start(id, Kind.HIGH_PRIORITY));
     cluster.elect(1);
     try (GrpcTestServer port = new GrpcTestServer(new TestServer(cluster));

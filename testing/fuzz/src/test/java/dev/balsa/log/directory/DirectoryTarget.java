@@ -15,7 +15,7 @@ import dev.balsa.log.backup.CorruptBackupException;
 import dev.balsa.log.backup.LogBackup;
 import dev.balsa.log.backup.NewMember;
 import dev.balsa.log.segments.SegmentedLog;
-import dev.balsa.testing.files.Volume;
+import dev.balsa.testing.files.MemoryVolume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ final class DirectoryTarget implements FuzzTarget {
   private final SortedMap<String, Bytes> logFiles = new TreeMap<>();
 
   DirectoryTarget() throws IOException {
-    Path root = new Volume().root();
+    Path root = new MemoryVolume().root();
     try (DataDirectory data = open(root);
         SegmentedLog log = data.openLog(SETTINGS)) {
       data.startedWith(MEMBERS.addresses());
@@ -85,7 +85,7 @@ final class DirectoryTarget implements FuzzTarget {
     // Run only the half that the input changes.
     boolean isBackup = !files.headMap("data").equals(valid.files().headMap("data"));
     files.putAll(logFiles);
-    Path root = new Volume().root();
+    Path root = new MemoryVolume().root();
     Files.createDirectory(root.resolve("backup"));
     Files.createDirectory(root.resolve("data"));
     for (var file : (isBackup ? files.headMap("data") : files.tailMap("data")).entrySet()) {

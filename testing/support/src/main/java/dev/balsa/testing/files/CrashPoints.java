@@ -47,7 +47,7 @@ public final class CrashPoints {
     IN_USE
   }
 
-  private record Point(String step, boolean needsSpace, Volume volume) {}
+  private record Point(String step, boolean needsSpace, MemoryVolume volume) {}
 
   private final Action command;
   private final Inspection inspection;
@@ -65,24 +65,24 @@ public final class CrashPoints {
    */
   public static void check(Action preparation, Action command, Inspection inspection)
       throws IOException {
-    Volume initial = new Volume();
+    MemoryVolume initial = new MemoryVolume();
     preparation.run(initial.root());
     new CrashPoints(command, inspection).check(initial.keeping(all -> true, false));
   }
 
-  private void check(Volume initial) throws IOException {
+  private void check(MemoryVolume initial) throws IOException {
     assertThat(inspection.of(initial.copy().root())).isEqualTo(Result.ABSENT);
     List<Point> points = new ArrayList<>();
-    Volume volume = initial.copy();
+    MemoryVolume volume = initial.copy();
     volume.listen((step, needsSpace) -> points.add(new Point(step, needsSpace, volume.copy())));
     command.run(volume.root());
-    for (Volume outcome : volume.afterPowerFailures()) {
+    for (MemoryVolume outcome : volume.afterPowerFailures()) {
       explain("a power failure after the command", outcome, root -> requireResult(outcome));
     }
     for (int number = 0; number < points.size(); number += STRIDE) {
       Point point = points.get(number);
       String step = " at step " + number + " (" + point.step + ")";
-      for (Volume outcome : point.volume.afterPowerFailures()) {
+      for (MemoryVolume outcome : point.volume.afterPowerFailures()) {
         if (seen.add(files(outcome.root()))) {
           explain("a power failure" + step, outcome, root -> complete(outcome));
         }
@@ -97,7 +97,8 @@ public final class CrashPoints {
   }
 
   /** Fails one step and, if the disk is full, every later step that needs space. */
-  private void fail(Volume volume, int number, boolean isFull, String fault) throws IOException {
+  private void fail(MemoryVolume volume, int number, boolean isFull, String fault)
+      throws IOException {
     String reason = isFull ? "No space left on device" : "Input/output error";
     int[] steps = {0};
     volume.listen((step, needsSpace) -> {
@@ -116,8 +117,8 @@ public final class CrashPoints {
     explain(fault + " that the command survived", volume, root -> requireDurable(volume));
   }
 
-  private void complete(Volume volume) throws IOException {
-    Volume inspected = volume.copy();
+  private void complete(MemoryVolume volume) throws IOException {
+    MemoryVolume inspected = volume.copy();
     Result result = inspection.of(inspected.root());
     if (result == Result.ABSENT) {
       command.run(volume.root());
@@ -127,16 +128,16 @@ public final class CrashPoints {
     }
   }
 
-  private void requireDurable(Volume volume) throws IOException {
+  private void requireDurable(MemoryVolume volume) throws IOException {
     requireResult(volume.keeping(none -> false, false));
   }
 
-  private void requireResult(Volume volume) throws IOException {
+  private void requireResult(MemoryVolume volume) throws IOException {
     assertThat(inspection.of(volume.root())).as("the durable result").isNotEqualTo(Result.ABSENT);
   }
 
-  private static void explain(String fault, Volume volume, Action check) throws IOException {
-    Volume before = volume.copy();
+  private static void explain(String fault, MemoryVolume volume, Action check) throws IOException {
+    MemoryVolume before = volume.copy();
     try {
       check.run(volume.root());
     } catch (IOException | RuntimeException | AssertionError e) {

@@ -10,14 +10,14 @@ import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** An open file or directory of a {@link Volume}. Every lock is granted. */
+/** An open file or directory of a {@link MemoryVolume}. Every lock is granted. */
 final class VolumeChannel extends FileChannel {
-  private final Volume volume;
+  private final MemoryVolume volume;
   private final Path path;
   private final int inode;
   private long position;
 
-  VolumeChannel(Volume volume, Path path) throws IOException {
+  VolumeChannel(MemoryVolume volume, Path path) throws IOException {
     this.volume = volume;
     this.path = path;
     this.inode = volume.inode(path);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the paths of a {@link Volume}. They have the syntax of the default file system. */
+/** Creates the paths of a {@link MemoryVolume}. They have the syntax of the default file system. */
 final class VolumeFileSystem extends FileSystem {
   private final FileSystemProvider provider;
 

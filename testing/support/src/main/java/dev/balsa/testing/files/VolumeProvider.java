@@ -26,11 +26,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The operations of {@link Files} on a {@link Volume}. Permissions are ignored. */
+/** The operations of {@link Files} on a {@link MemoryVolume}. Permissions are ignored. */
 final class VolumeProvider extends FileSystemProvider {
-  private final Volume volume;
+  private final MemoryVolume volume;
 
-  VolumeProvider(Volume volume) {
+  VolumeProvider(MemoryVolume volume) {
     this.volume = volume;
   }
 

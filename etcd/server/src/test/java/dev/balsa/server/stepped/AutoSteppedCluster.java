@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * they are idle, so a healthy cluster completes the request before the call returns. Time passes
  * only when a test advances it. Thread-safe: the members run under this object's monitor.
  */
-public final class SteppedCluster {
+public final class AutoSteppedCluster {
   /** The simulated time after which a node fails a request. */
   public static final int REQUEST_TIMEOUT_MILLIS = 1_000;
 
@@ -53,7 +53,7 @@ public final class SteppedCluster {
    * @param segmentBytes the size of log segments; a command may use up to three quarters of it
    * @param voters the initial voters; any other member waits until it is added
    */
-  public SteppedCluster(int segmentBytes, long... voters) {
+  public AutoSteppedCluster(int segmentBytes, long... voters) {
     List<Long> ids = Arrays.stream(voters).boxed().toList();
     List<Configuration.Address> addresses =
         ids.stream().map(id -> new Configuration.Address(id, address(id))).toList();

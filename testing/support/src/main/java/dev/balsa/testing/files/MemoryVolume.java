@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * once either directory is synced. Thread-safe, provided that each file has one writer at a time.
  */
 @SuppressWarnings("ByteBufferBackingArray") // Each buffer wraps a whole array.
-public final class Volume {
+public final class MemoryVolume {
   private static final int ROOT = 1;
   private static final int SECTOR_BYTES = 512;
 
@@ -82,8 +82,8 @@ public final class Volume {
   }
 
   /** Returns what a process finds after this one was killed. Unsynced changes stay unsynced. */
-  synchronized Volume copy() {
-    Volume copy = new Volume();
+  synchronized MemoryVolume copy() {
+    MemoryVolume copy = new MemoryVolume();
     changes.forEach(copy::apply);
     copy.files.putAll(files);
     copy.lastInode = lastInode;
@@ -94,11 +94,11 @@ public final class Volume {
    * Returns outcomes of a power failure. Of the unsynced names and files, they keep none, all, only
    * one, or all but one. The last one keeps all names and tears all files.
    */
-  synchronized List<Volume> afterPowerFailures() {
+  synchronized List<MemoryVolume> afterPowerFailures() {
     long unsynced =
         changes.stream().filter(change -> !change.isSynced).count()
             + files.values().stream().filter(Content::isDirty).count();
-    List<Volume> outcomes = new ArrayList<>();
+    List<MemoryVolume> outcomes = new ArrayList<>();
     for (int each = -1; each < unsynced; each++) {
       int chosen = each;
       outcomes.add(keeping(position -> position == chosen, false));
@@ -109,8 +109,8 @@ public final class Volume {
   }
 
   /** Returns a synced copy with the selected unsynced names and files. */
-  synchronized Volume keeping(IntPredicate isKept, boolean tears) {
-    Volume copy = new Volume();
+  synchronized MemoryVolume keeping(IntPredicate isKept, boolean tears) {
+    MemoryVolume copy = new MemoryVolume();
     int position = 0;
     for (Change change : changes) {
       if (change.isSynced || isKept.test(position++)) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It retains discarded entries so that tests can compare entire histories, but servers cannot
  * read them.
  */
-public final class SimDisk {
+public final class SimStorage {
   private HardState hardState = HardState.INITIAL;
   private final List<Entry> entries = new ArrayList<>();
   private LogId start = LogId.ORIGIN;
