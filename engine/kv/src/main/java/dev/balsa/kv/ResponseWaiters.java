@@ -82,10 +82,6 @@ public final class ResponseWaiters {
       this.id = id;
     }
 
-    /** Returns the ID to include in the command. */
-    public long id() {
-      return id;
-    }
 
     /**
      * Returns the response once the command has been applied, or null if the command's result is

@@ -6,7 +6,6 @@ import dev.balsa.log.directory.MemberId;
 public final class RemovedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  private final long index;
 
   /**
    * Creates an exception.
@@ -25,11 +24,6 @@ public final class RemovedException extends RuntimeException {
         null,
         false,
         false);
-    this.index = index;
   }
 
-  /** Returns the index of the committed configuration that excludes the member. */
-  public long index() {
-    return index;
-  }
 }

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param events the number of events
  * @param simulatedNanos the simulated time
  * @param operations the number of completed client operations
- * @param members the size of the cluster
  * @param marks the counts of rare events
  */
 public record Outcome(
@@ -23,7 +22,6 @@ public record Outcome(
     long events,
     long simulatedNanos,
     long operations,
-    int members,
     MarkCounts marks) {
   boolean failed() {
     return broken != null;

@@ -95,7 +95,6 @@ public final class Run {
         world.events(),
         world.nowNanos(),
         clients.completed(),
-        world.size(),
         world.marks());
   }
 

@@ -85,7 +85,6 @@ class SimulationTest {
             1,
             1,
             1,
-            1,
             new MarkCounts());
     for (int i = 0; i < Report.FAILURES_MAX + 5; i++) {
       report.add(broken);

@@ -17,10 +17,4 @@ public final class KvException extends RuntimeException {
     return error;
   }
 
-  /** Rethrows this exception unless it has the expected error. */
-  public void throwUnless(KvError expected) {
-    if (error != expected) {
-      throw this;
-    }
-  }
 }

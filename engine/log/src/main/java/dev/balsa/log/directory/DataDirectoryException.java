@@ -52,13 +52,11 @@ public final class DataDirectoryException extends IOException {
     record NotWritable(String reason) implements Problem {}
   }
 
-  private final transient Path directory;
   private final transient Problem problem;
 
   /** Creates an exception whose message describes the problem and the remedy. */
   public DataDirectoryException(Path directory, Problem problem) {
     super("Data directory " + directory + " " + text(problem));
-    this.directory = directory;
     this.problem = problem;
   }
 
@@ -72,10 +70,6 @@ public final class DataDirectoryException extends IOException {
     initCause(cause);
   }
 
-  /** Returns the directory. */
-  public Path directory() {
-    return directory;
-  }
 
   /** Returns the reason why the directory cannot be used. */
   public Problem problem() {

@@ -72,9 +72,6 @@ public final class Batch {
     return offset;
   }
 
-  long sequence() {
-    return sequence;
-  }
 
   /** Returns the offset just past this batch. */
   int end() {

@@ -65,9 +65,6 @@ public final class NewSegment {
     return id;
   }
 
-  int segmentBytes() {
-    return segmentBytes;
-  }
 
   /** Returns the space that the file occupies. May be called from any thread. */
   int filledBytes() {

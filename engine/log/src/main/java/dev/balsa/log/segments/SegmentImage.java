@@ -47,9 +47,6 @@ public final class SegmentImage {
     return new SegmentImage(bytes.flip());
   }
 
-  long fileBytes() {
-    return fileBytes;
-  }
 
   /** Returns the content without the stamps. */
   public ByteBuffer content() {

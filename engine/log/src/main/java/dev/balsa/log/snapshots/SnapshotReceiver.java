@@ -33,10 +33,6 @@ public final class SnapshotReceiver implements Closeable {
     this.settings = settings;
   }
 
-  /** Returns the snapshot's last entry and the configuration at that entry. */
-  public SnapshotMeta meta() {
-    return meta;
-  }
 
   /** Returns the size of the complete file. */
   public long sizeBytes() {

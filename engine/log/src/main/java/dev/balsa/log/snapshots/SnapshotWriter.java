@@ -17,7 +17,6 @@ import java.util.zip.CRC32C;
  */
 public final class SnapshotWriter extends OutputStream {
   private final SnapshotDraft draft;
-  private final SnapshotMeta meta;
   private final Checksum checksum;
   private final CRC32C whole = new CRC32C();
   private final ByteBuffer chunk;
@@ -27,7 +26,7 @@ public final class SnapshotWriter extends OutputStream {
 
   public SnapshotWriter(SnapshotDraft draft, SnapshotHeader header) throws IOException {
     this.draft = draft;
-    this.meta = header.meta();
+    SnapshotMeta meta = header.meta();
     this.checksum = new Checksum(meta.index(), meta.term());
     this.chunk = ByteBuffer.allocateDirect(header.chunkBytes());
     chunk.position(SnapshotScan.CHUNK_HEAD_BYTES);
@@ -36,10 +35,6 @@ public final class SnapshotWriter extends OutputStream {
     draft.write(0, first);
   }
 
-  /** Returns the snapshot's last entry and the configuration at that entry. */
-  public SnapshotMeta meta() {
-    return meta;
-  }
 
   /** Returns the number of content bytes written so far. */
   public long contentBytes() {

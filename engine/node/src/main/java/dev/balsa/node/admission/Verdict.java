@@ -42,8 +42,6 @@ public sealed interface Verdict {
   /**
    * An earlier incarnation is still connected and must be probed. Until it responds or times out,
    * the peer is rejected with this text and retries.
-   *
-   * @param bootCounter the earlier incarnation
    */
-  record ProbeExisting(long bootCounter, String text) implements Verdict {}
+  record ProbeExisting(String text) implements Verdict {}
 }

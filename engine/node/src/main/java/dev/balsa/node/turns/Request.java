@@ -41,10 +41,6 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
     return cost;
   }
 
-  /** Returns whether the request is still pending. Canceling the future does not change this. */
-  boolean isOpen() {
-    return open;
-  }
 
   /** Completes the request with its result. */
   public final void succeed(T result) {

@@ -172,9 +172,6 @@ public final class LocalBackend implements Backend {
     return new LocalWatch(watches, keys, afterRevision, listener);
   }
 
-  public RaftNode node() {
-    return node;
-  }
 
   @Override
   public ApplicationThreads threads() {

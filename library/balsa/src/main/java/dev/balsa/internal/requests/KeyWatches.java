@@ -77,16 +77,6 @@ public final class KeyWatches {
     }
   }
 
-  /**
-   * Checks that the member is still running.
-   *
-   * @throws RejectedException if the member has stopped
-   */
-  public void requireOpen() {
-    if (isClosed) {
-      throw new RejectedException(RejectedException.Reason.CLOSED, "the member has stopped");
-    }
-  }
 
   public boolean isClosed() {
     return isClosed;

@@ -103,10 +103,6 @@ public interface ApplicationThreads extends NanoClock {
     return mapped;
   }
 
-  /** Runs a multi-request task on a thread of {@link #callbacks}. */
-  default <T extends @Nullable Object> CompletableFuture<T> run(Supplier<T> work) {
-    return AsyncCall.start(this, work::get);
-  }
 
   /** Unwraps a {@link CompletionException}. */
   private static Throwable cause(Throwable failure) {

@@ -92,8 +92,4 @@ public enum ConsoleWording {
     };
   }
 
-  /** Returns the command-line name of this wording. */
-  public String label() {
-    return this == DEFAULT ? "standard" : "2021";
-  }
 }

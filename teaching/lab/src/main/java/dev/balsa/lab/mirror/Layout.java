@@ -110,8 +110,4 @@ public record Layout(Path directory, int size, int basePort) {
     return directory.resolve(HIDDEN).resolve(name);
   }
 
-  /** Returns a copy with the given directory. */
-  public Layout in(Path otherDirectory) {
-    return new Layout(otherDirectory, size, basePort);
-  }
 }

@@ -82,9 +82,6 @@ final class LogLines {
     bytes -= line.text().length();
   }
 
-  int size() {
-    return commands;
-  }
 
   ByteBuffer content() {
     ByteBuffer content = ByteBuffer.allocate(bytes);

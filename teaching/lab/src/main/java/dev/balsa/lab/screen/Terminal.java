@@ -93,15 +93,7 @@ public final class Terminal implements AutoCloseable {
     enter();
   }
 
-  /** Returns the height in lines, measured at most a second ago. */
-  public int rows() {
-    return rows;
-  }
 
-  /** Returns the width in characters, measured at most a second ago. */
-  public int columns() {
-    return columns;
-  }
 
   /**
    * Returns the next key, or 0 if none is pressed within about 100 ms. Escape sequences, such as

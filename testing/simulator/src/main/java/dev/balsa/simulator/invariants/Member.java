@@ -88,24 +88,9 @@ public final class Member {
         || (roleBefore == RoleName.LEADER && termBefore == leaderTerm);
   }
 
-  public long id() {
-    return id;
-  }
 
-  /** Returns the role after the last turn. */
-  public RoleName role() {
-    return role;
-  }
 
-  /** Returns the term after the last turn. */
-  public long term() {
-    return term;
-  }
 
-  /** Returns the in-memory log of the core. */
-  public ObservedLog log() {
-    return log;
-  }
 
   /** Returns the durable log. */
   public ObservedLog durable() {
@@ -132,9 +117,6 @@ public final class Member {
     return false;
   }
 
-  public long commitIndex() {
-    return commitIndex;
-  }
 
   public long appliedIndex() {
     return appliedIndex;
