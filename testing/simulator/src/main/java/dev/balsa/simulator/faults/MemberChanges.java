@@ -40,7 +40,7 @@ public final class MemberChanges {
 
   public void begin() {
     if (meanNanos > 0) {
-      later();
+      world.repeat(random, meanNanos, () -> over, this::requestChange);
     }
   }
 
@@ -48,19 +48,8 @@ public final class MemberChanges {
     over = true;
   }
 
-  private void later() {
-    world.at(
-        world.nowNanos() + random.exponential(meanNanos),
-        () -> {
-          if (!over) {
-            requestChange();
-            later();
-          }
-        });
-  }
-
   private void requestChange() {
-    Incarnation process = random.below(8) == 0 ? anyone() : world.leader();
+    Incarnation process = random.below(8) == 0 ? world.anyProcess(random) : world.leader();
     SeededRandom own = new SeededRandom(random.next());
     if (process == null) {
       return;
@@ -79,10 +68,6 @@ public final class MemberChanges {
     process.requestSubmitted();
     var unused =
         outcome.whenComplete((members, failure) -> world.guard(() -> ended(members, failure)));
-  }
-
-  private @Nullable Incarnation anyone() {
-    return world.machine(1 + random.below(world.size())).process();
   }
 
   private void ended(@Nullable MembershipView members, @Nullable Throwable failure) {

@@ -73,7 +73,8 @@ public final class Nemesis {
     world
         .plan()
         .faults()
-        .forEach((fault, meanNanos) -> strikeLater(fault, meanNanos, random.fork(fault.label())));
+        .forEach(
+            (fault, meanNanos) -> strikeRepeatedly(fault, meanNanos, random.fork(fault.label())));
     if (world.plan().disk().tables()) {
       new LiveBackups(world, this, random.fork("backups")).startLater();
     }
@@ -93,19 +94,12 @@ public final class Nemesis {
     return upgrades;
   }
 
-  private void strikeLater(Fault fault, long meanNanos, SeededRandom own) {
-    world.at(
-        world.nowNanos() + own.exponential(meanNanos),
-        () -> {
-          if (!over) {
-            world.trace(0, "fault " + fault);
-            strike(fault, own);
-            strikeLater(fault, meanNanos, own);
-          }
-        });
+  private void strikeRepeatedly(Fault fault, long meanNanos, SeededRandom own) {
+    world.repeat(own, meanNanos, () -> over, () -> strike(fault, own));
   }
 
   private void strike(Fault fault, SeededRandom own) {
+    world.trace(0, "fault " + fault);
     Machine machine = world.machine(1 + own.below(world.size()));
     Machine leader = world.leading();
     long now = world.nowNanos();

@@ -35,7 +35,7 @@ public final class Transfers {
 
   public void begin() {
     if (meanNanos > 0) {
-      later();
+      world.repeat(random, meanNanos, () -> over, this::requestTransfer);
     }
   }
 
@@ -43,19 +43,8 @@ public final class Transfers {
     over = true;
   }
 
-  private void later() {
-    world.at(
-        world.nowNanos() + random.exponential(meanNanos),
-        () -> {
-          if (!over) {
-            requestTransfer();
-            later();
-          }
-        });
-  }
-
   private void requestTransfer() {
-    Incarnation process = random.below(8) == 0 ? anyone() : world.leader();
+    Incarnation process = random.below(8) == 0 ? world.anyProcess(random) : world.leader();
     long place = random.below(world.size() + 2);
     long to = place >= 1 && place <= world.size() ? world.machine(place).member() : place;
     if (process == null) {
@@ -67,10 +56,6 @@ public final class Transfers {
     process.requestSubmitted();
     nemesis.transferStarted(process.machine());
     var unused = outcome.whenComplete((leader, failure) -> ended(to, leader, failure));
-  }
-
-  private @Nullable Incarnation anyone() {
-    return world.machine(1 + random.below(world.size())).process();
   }
 
   private void ended(long to, @Nullable Long leader, @Nullable Throwable failure) {

@@ -39,12 +39,7 @@ final class BacktracksByTerm implements Property {
   }
 
   @Override
-  public void hearing(Member member, Message message, long nowNanos) {
-    if (!(message instanceof Message.AppendEntriesResponse response)
-        || member.role != RoleName.LEADER
-        || response.term() != member.term) {
-      return;
-    }
+  public void responded(Member member, Message.AppendEntriesResponse response, long nowNanos) {
     Follower follower = leaders.of(member).of(response.from());
     if (response.success()) {
       follower.acknowledged = Math.max(follower.acknowledged, response.matchIndex());

@@ -79,19 +79,15 @@ final class CommitsAreAnnounced implements Property {
   }
 
   @Override
-  public void hearing(Member member, Message message, long nowNanos) {
-    if (message instanceof Message.AppendEntriesResponse response
-        && member.role == RoleName.LEADER
-        && response.term() == member.term) {
-      Follower follower = leaders.of(member).followers.of(response.from());
-      follower.heardNanos = nowNanos;
-      if (!response.success()) {
-        follower.isAsked = true;
-        follower.hasRejected = true;
-      } else if (response.matchIndex() >= follower.installIndex
-          && Math.max(response.prevLogIndex(), response.matchIndex()) >= follower.askedIndex) {
-        follower.isAsked = false;
-      }
+  public void responded(Member member, Message.AppendEntriesResponse response, long nowNanos) {
+    Follower follower = leaders.of(member).followers.of(response.from());
+    follower.heardNanos = nowNanos;
+    if (!response.success()) {
+      follower.isAsked = true;
+      follower.hasRejected = true;
+    } else if (response.matchIndex() >= follower.installIndex
+        && Math.max(response.prevLogIndex(), response.matchIndex()) >= follower.askedIndex) {
+      follower.isAsked = false;
     }
   }
 

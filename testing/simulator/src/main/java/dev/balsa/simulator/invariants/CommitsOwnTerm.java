@@ -51,11 +51,8 @@ final class CommitsOwnTerm implements Property {
   }
 
   @Override
-  public void hearing(Member member, Message message, long nowNanos) {
-    if (message instanceof Message.AppendEntriesResponse response
-        && response.success()
-        && member.role == RoleName.LEADER
-        && response.term() == member.term) {
+  public void responded(Member member, Message.AppendEntriesResponse response, long nowNanos) {
+    if (response.success()) {
       matches.of(member).merge(response.from(), response.matchIndex(), Math::max);
     }
   }

@@ -35,6 +35,7 @@ public final class InvariantChecker {
 
   private final ObservedCluster cluster;
   private final Property[] hearing;
+  private final Property[] responded;
   private final Property[] asking;
   private final Property[] turned;
   private final Property[] changed;
@@ -88,6 +89,7 @@ public final class InvariantChecker {
             new EqualStates(),
             new IntactCopyRemains(cluster)));
     this.hearing = which(all, "hearing");
+    this.responded = which(all, "responded");
     this.asking = which(all, "asking");
     this.turned = which(all, "turned");
     this.changed = which(all, "changed");
@@ -214,6 +216,13 @@ public final class InvariantChecker {
       if (events.get(i) instanceof Event.Received received) {
         for (Property property : hearing) {
           property.hearing(member, received.message(), nowNanos);
+        }
+        if (received.message() instanceof Message.AppendEntriesResponse response
+            && member.role == RoleName.LEADER
+            && response.term() == member.term) {
+          for (Property property : responded) {
+            property.responded(member, response, nowNanos);
+          }
         }
       } else if (events.get(i) instanceof Event.Propose || events.get(i) instanceof Event.Read) {
         for (Property property : asking) {

@@ -88,10 +88,6 @@ public final class Member {
         || (roleBefore == RoleName.LEADER && termBefore == leaderTerm);
   }
 
-
-
-
-
   /** Returns the durable log. */
   public ObservedLog durable() {
     return durable;
@@ -116,7 +112,6 @@ public final class Member {
     }
     return false;
   }
-
 
   public long appliedIndex() {
     return appliedIndex;

@@ -3,7 +3,6 @@ package dev.balsa.simulator.invariants;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Event;
 import dev.balsa.core.Message;
-import dev.balsa.core.RoleName;
 import java.util.List;
 
 /**
@@ -35,11 +34,8 @@ final class OneSnapshotAtATime implements Property {
   }
 
   @Override
-  public void hearing(Member member, Message message, long nowNanos) {
-    if (message instanceof Message.AppendEntriesResponse response
-        && response.success()
-        && member.role == RoleName.LEADER
-        && response.term() == member.term) {
+  public void responded(Member member, Message.AppendEntriesResponse response, long nowNanos) {
+    if (response.success()) {
       Follower follower = leaders.of(member).of(response.from());
       follower.acknowledged = Math.max(follower.acknowledged, response.matchIndex());
       if (follower.acknowledged >= follower.sendingIndex) {

@@ -23,6 +23,9 @@ interface Property {
    */
   default void hearing(Member member, Message message, long nowNanos) {}
 
+  /** Called after {@link #hearing} if a leader receives a follower's response in its own term. */
+  default void responded(Member member, Message.AppendEntriesResponse response, long nowNanos) {}
+
   /** Called when a member's core receives a proposal or a read, before the resulting effects. */
   default void asking(Member member, Event request) {}
 

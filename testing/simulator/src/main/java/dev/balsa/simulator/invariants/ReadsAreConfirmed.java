@@ -5,7 +5,6 @@ import dev.balsa.core.Effect;
 import dev.balsa.core.Event;
 import dev.balsa.core.HardState;
 import dev.balsa.core.Message;
-import dev.balsa.core.RoleName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,12 +54,8 @@ final class ReadsAreConfirmed implements Property {
   }
 
   @Override
-  public void hearing(Member member, Message message, long nowNanos) {
-    if (message instanceof Message.AppendEntriesResponse response
-        && member.role == RoleName.LEADER
-        && response.term() == member.term) {
-      leaders.of(member).echoedRounds.merge(response.from(), response.round(), Math::max);
-    }
+  public void responded(Member member, Message.AppendEntriesResponse response, long nowNanos) {
+    leaders.of(member).echoedRounds.merge(response.from(), response.round(), Math::max);
   }
 
   @Override

@@ -28,11 +28,8 @@ final class StaysAboveAcknowledged implements Property {
   }
 
   @Override
-  public void hearing(Member member, Message message, long nowNanos) {
-    if (message instanceof Message.AppendEntriesResponse response
-        && response.success()
-        && member.role == RoleName.LEADER
-        && response.term() == member.term) {
+  public void responded(Member member, Message.AppendEntriesResponse response, long nowNanos) {
+    if (response.success()) {
       Acknowledged follower = leaders.of(member).of(response.from());
       follower.heardIndex = Math.max(follower.heardIndex, response.matchIndex());
     }

@@ -195,7 +195,7 @@ public final class SimDataDirectory {
 
   /**
    * Sets all data aside, so that the next process is a replacement. The log module tests on real
-   * files that {@code LostPast} can be interrupted at any point and repeated.
+   * files that {@code DataDirectory.setAside} can be interrupted at any point and repeated.
    */
   void setAside() {
     successions++;

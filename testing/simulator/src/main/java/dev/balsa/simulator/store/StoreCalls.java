@@ -27,19 +27,12 @@ final class StoreCalls {
 
   /** Runs an action repeatedly, with random pauses, until the clients stop. */
   void repeat(long meanMillis, Runnable action) {
-    world.at(
-        world.nowNanos() + random.exponential(meanMillis * 1_000_000),
-        () -> {
-          if (!stopped) {
-            action.run();
-            repeat(meanMillis, action);
-          }
-        });
+    world.repeat(random, meanMillis * 1_000_000, () -> stopped, action);
   }
 
   /** Returns the process on a random machine, or null if it is down. */
   @Nullable Incarnation process() {
-    return random.pick(world.machines()).process();
+    return world.anyProcess(random);
   }
 
   void propose(Request request) {

@@ -43,7 +43,7 @@ class CommitsAreAnnouncedTest {
   private void commit() {
     leader.log.add(ENTRY);
     turn(0, send(0, 0, ENTRY));
-    rule.hearing(leader, new Message.AppendEntriesResponse(2, 1, 1, 1, true, 0, 1, 0, 0), 0);
+    rule.responded(leader, new Message.AppendEntriesResponse(2, 1, 1, 1, true, 0, 1, 0, 0), 0);
     leader.commitIndex = 1;
   }
 
@@ -92,7 +92,7 @@ class CommitsAreAnnouncedTest {
   }
 
   private void hears(boolean success, long prev, long match) {
-    rule.hearing(
+    rule.responded(
         leader, new Message.AppendEntriesResponse(2, 1, 1, 1, success, prev, match, 0, 0), 0);
   }
 
