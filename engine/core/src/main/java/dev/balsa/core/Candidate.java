@@ -204,20 +204,4 @@ final class Candidate implements Role {
   public void snapshotReceived(SnapshotMeta meta) {
     state.note(Mark.SNAPSHOT_LATE);
   }
-
-  @Override
-  public void snapshotSent(Event.SnapshotSent sent) {}
-
-  @Override
-  public long neededIndex(Event.SnapshotTaken taken) {
-    return Long.MAX_VALUE;
-  }
-
-  @Override
-  public long firstMissingIndex() {
-    return Long.MAX_VALUE;
-  }
-
-  @Override
-  public void leave() {}
 }

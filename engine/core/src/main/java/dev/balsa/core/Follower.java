@@ -349,20 +349,4 @@ final class Follower implements Role {
     verifiedIndex = Math.max(verifiedIndex, meta.index());
     respondNow = true;
   }
-
-  @Override
-  public void snapshotSent(Event.SnapshotSent sent) {}
-
-  @Override
-  public long neededIndex(Event.SnapshotTaken taken) {
-    return Long.MAX_VALUE;
-  }
-
-  @Override
-  public long firstMissingIndex() {
-    return Long.MAX_VALUE;
-  }
-
-  @Override
-  public void leave() {}
 }

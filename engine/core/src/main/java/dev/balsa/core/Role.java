@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The role of a server: follower, candidate or leader (§5.1). Handlers update state, and {@link
  * #rules} acts on it at the end of each turn. A method changes the role by returning a different
- * instance.
+ * instance. The default methods are for the roles that have no followers.
  */
 sealed interface Role permits Follower, Candidate, Leader {
   RoleName name();
@@ -32,13 +32,17 @@ sealed interface Role permits Follower, Candidate, Leader {
   void snapshotReceived(SnapshotMeta meta);
 
   /** Handles the outcome of sending a snapshot to a follower. */
-  void snapshotSent(Event.SnapshotSent sent);
+  default void snapshotSent(Event.SnapshotSent sent) {}
 
   /** Handles a snapshot, and returns the index after which a follower needs the entries. */
-  long neededIndex(Event.SnapshotTaken taken);
+  default long neededIndex(Event.SnapshotTaken taken) {
+    return Long.MAX_VALUE;
+  }
 
   /** Returns the lowest index that a responsive follower is missing, which should stay cached. */
-  long firstMissingIndex();
+  default long firstMissingIndex() {
+    return Long.MAX_VALUE;
+  }
 
   /** Returns the members that have responded to this leader; empty in other roles. */
   default List<FollowerStatus> followers() {
@@ -46,5 +50,5 @@ sealed interface Role permits Follower, Candidate, Leader {
   }
 
   /** Called once, when the server changes to another role. */
-  void leave();
+  default void leave() {}
 }

@@ -267,11 +267,6 @@ final class StoreTables implements FileState {
     }
 
     @Override
-    public List<String> replaced() {
-      return List.of();
-    }
-
-    @Override
     public long remainingBytes() {
       return parts.stream().mapToLong(FileJob::remainingBytes).sum();
     }

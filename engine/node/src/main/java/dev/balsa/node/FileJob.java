@@ -20,7 +20,9 @@ public interface FileJob {
   boolean step(NewFiles out) throws IOException;
 
   /** Returns the listed files that the job's output replaces. Called after the last step. */
-  List<String> replaced();
+  default List<String> replaced() {
+    return List.of();
+  }
 
   /** Returns an estimate of the remaining work in bytes. Shorter jobs run first. */
   long remainingBytes();

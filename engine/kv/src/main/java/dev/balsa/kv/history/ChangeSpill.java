@@ -107,11 +107,6 @@ final class ChangeSpill implements FileJob {
   }
 
   @Override
-  public List<String> replaced() {
-    return List.of();
-  }
-
-  @Override
   public long remainingBytes() {
     return remainingBytes;
   }

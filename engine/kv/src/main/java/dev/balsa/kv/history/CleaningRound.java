@@ -135,11 +135,6 @@ final class CleaningRound implements FileJob {
     }
   }
 
-  @Override
-  public List<String> replaced() {
-    return List.of();
-  }
-
   /** Ranks with a large copy, so that the merges of small key tables go first. */
   @Override
   public long remainingBytes() {

@@ -9,7 +9,6 @@ import dev.balsa.kv.tree.Tree;
 import dev.balsa.log.files.NewFiles;
 import dev.balsa.node.FileJob;
 import java.io.IOException;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the part of a {@link KeyIndex} that is in memory as a table. */
@@ -62,11 +61,6 @@ final class KeySpill implements FileJob {
       hiddenRank += order == 0 ? 1 : 0;
       table.add(pair.key(), order == 0 ? 0 : 1, KeyTables.encode(pair), Bytes.EMPTY);
     }
-  }
-
-  @Override
-  public List<String> replaced() {
-    return List.of();
   }
 
   @Override

@@ -54,11 +54,6 @@ public final class VersionSpill implements FileJob {
   }
 
   @Override
-  public List<String> replaced() {
-    return List.of();
-  }
-
-  @Override
   public long remainingBytes() {
     return changes == null
         ? 0
