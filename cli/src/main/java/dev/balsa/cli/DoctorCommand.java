@@ -238,14 +238,7 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private static Check ports(Layout layout) {
-    List<String> busy = new ArrayList<>();
-    for (long node : layout.nodes()) {
-      for (int port : List.of(layout.peerPort(node), layout.clientPort(node))) {
-        if (!PortOwner.isFree(port)) {
-          busy.add(PortOwner.inUseMessage(port));
-        }
-      }
-    }
+    List<String> busy = PortOwner.busyPorts(layout).stream().map(PortOwner::inUseMessage).toList();
     int last = layout.size();
     String all =
         layout.peerPort(1)

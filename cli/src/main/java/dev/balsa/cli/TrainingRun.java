@@ -9,6 +9,7 @@ import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
 import dev.balsa.etcd.rpc.StatusRequest;
 import dev.balsa.etcd.rpc.TxnRequest;
+import dev.balsa.faults.FileTrees;
 import dev.balsa.server.Server;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import picocli.CommandLine.Help.Ansi;
 
 /**
@@ -55,11 +55,7 @@ public final class TrainingRun {
         new TrainingLoad().run(directory.resolve("cluster"));
       }
     } finally {
-      try (Stream<Path> files = Files.walk(directory)) {
-        for (Path file : files.toList().reversed()) {
-          Files.delete(file);
-        }
-      }
+      FileTrees.delete(directory);
     }
   }
 

@@ -11,6 +11,7 @@ import dev.balsa.etcd.rpc.Compare;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.faults.LocalCluster;
+import dev.balsa.faults.workload.Requests;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -51,7 +52,7 @@ final class KubernetesLoad {
     this.cluster = cluster;
     EtcdClient client = cluster.client(cluster.awaitLeader());
     KvRequests.putAll(client, OBJECTS, 100, i -> KvRequests.put(key(i), VALUE));
-    var objects = client.call(Rpc.RANGE, KvRequests.prefix(PREFIX).setKeysOnly(true).build());
+    var objects = client.call(Rpc.RANGE, Requests.prefix(PREFIX).setKeysOnly(true).build());
     modRevisions =
         new AtomicLongArray(
             objects.getKvsList().stream().mapToLong(pair -> pair.getModRevision()).toArray());
@@ -133,7 +134,7 @@ final class KubernetesLoad {
 
   private static CompletableFuture<Long> readPage(EtcdClient client, int first, long revision) {
     RangeRequest.Builder range =
-        KvRequests.prefix(PREFIX).setKey(KEYS.get(first)).setLimit(PAGE_SIZE).setRevision(revision);
+        Requests.prefix(PREFIX).setKey(KEYS.get(first)).setLimit(PAGE_SIZE).setRevision(revision);
     return client
         .callAsync(Rpc.RANGE, range.build(), null)
         .thenApply(response -> {

@@ -5,9 +5,8 @@ import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.CompactionRequest;
 import dev.balsa.etcd.rpc.PutRequest;
-import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.TxnRequest;
-import java.nio.charset.StandardCharsets;
+import dev.balsa.faults.workload.Requests;
 import java.util.Random;
 import java.util.function.IntFunction;
 
@@ -27,18 +26,9 @@ public final class KvRequests {
     return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(value);
   }
 
-  /** Returns a request that reads all keys with a nonempty ASCII prefix. */
-  public static RangeRequest.Builder prefix(String prefix) {
-    byte[] end = prefix.getBytes(StandardCharsets.US_ASCII);
-    end[end.length - 1]++;
-    return RangeRequest.newBuilder()
-        .setKey(ByteString.copyFromUtf8(prefix))
-        .setRangeEnd(ByteString.copyFrom(end));
-  }
-
   /** Counts the keys with a prefix. */
   public static long count(EtcdClient client, String prefix) {
-    return client.call(Rpc.RANGE, prefix(prefix).setCountOnly(true).build()).getCount();
+    return client.call(Rpc.RANGE, Requests.prefix(prefix).setCountOnly(true).build()).getCount();
   }
 
   /** Discards all history, and waits until the member has done so. */

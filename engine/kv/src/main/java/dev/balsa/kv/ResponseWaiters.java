@@ -82,7 +82,6 @@ public final class ResponseWaiters {
       this.id = id;
     }
 
-
     /**
      * Returns the response once the command has been applied, or null if the command's result is
      * the entire response.

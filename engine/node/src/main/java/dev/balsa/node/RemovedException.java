@@ -6,7 +6,6 @@ import dev.balsa.log.directory.MemberId;
 public final class RemovedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-
   /**
    * Creates an exception.
    *
@@ -25,5 +24,4 @@ public final class RemovedException extends RuntimeException {
         false,
         false);
   }
-
 }

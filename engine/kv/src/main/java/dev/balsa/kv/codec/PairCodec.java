@@ -17,23 +17,27 @@ public final class PairCodec {
         pair.key().length() <= SnapshotInput.BYTES_MAX
             && pair.valueLength() <= SnapshotInput.BYTES_MAX,
         "key or value is too large for a snapshot");
-    ByteWriter buffer = out.buffer();
-    buffer.bytes(pair.key());
-    buffer.varint(pair.valueLength());
-    for (int i = 0; i < pair.valueChunkCount(); i++) {
-      buffer.raw(pair.valueChunk(i));
-    }
-    buffer.varint(pair.createRevision());
-    buffer.varint(pair.modRevision());
-    buffer.varint(pair.version());
-    buffer.varint(pair.lease());
-    buffer.varint(pair.sub());
+    writeFields(pair, out.buffer());
+    out.buffer().varint(pair.sub());
     try {
       out.flushIfFull();
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
     return true;
+  }
+
+  /** Writes the fields that snapshots and responses have in common. */
+  static void writeFields(KeyValue pair, ByteWriter out) {
+    out.bytes(pair.key());
+    out.varint(pair.valueLength());
+    for (int i = 0; i < pair.valueChunkCount(); i++) {
+      out.raw(pair.valueChunk(i));
+    }
+    out.varint(pair.createRevision());
+    out.varint(pair.modRevision());
+    out.varint(pair.version());
+    out.varint(pair.lease());
   }
 
   /** Reads a pair whose key follows {@code before} and that was written by a revision. */

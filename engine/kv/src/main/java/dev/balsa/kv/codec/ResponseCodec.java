@@ -173,15 +173,7 @@ public final class ResponseCodec {
   private static void writePairs(List<KeyValue> pairs, ByteWriter out) {
     out.varint(pairs.size());
     for (KeyValue pair : pairs) {
-      out.bytes(pair.key());
-      out.varint(pair.valueLength());
-      for (int i = 0; i < pair.valueChunkCount(); i++) {
-        out.raw(pair.valueChunk(i));
-      }
-      out.varint(pair.createRevision());
-      out.varint(pair.modRevision());
-      out.varint(pair.version());
-      out.varint(pair.lease());
+      PairCodec.writeFields(pair, out);
     }
   }
 

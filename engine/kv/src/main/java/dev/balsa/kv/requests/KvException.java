@@ -16,5 +16,4 @@ public final class KvException extends RuntimeException {
   public KvError error() {
     return error;
   }
-
 }

@@ -2,9 +2,8 @@ package dev.balsa.log.directory;
 
 import dev.balsa.core.Check;
 import dev.balsa.core.Configuration;
+import dev.balsa.log.Sha256;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 
 /**
@@ -94,12 +93,8 @@ public record Bootstrap(long id, List<Long> voters, List<Long> aliases) {
     bytes.putLong(clusterId);
     voters.forEach(bytes::putLong);
     origin.forEach(bytes::putLong);
-    try {
-      byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytes.array());
-      return positive(ByteBuffer.wrap(hash).getLong());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
-    }
+    byte[] hash = Sha256.newDigest().digest(bytes.array());
+    return positive(ByteBuffer.wrap(hash).getLong());
   }
 
   private static long positive(long value) {

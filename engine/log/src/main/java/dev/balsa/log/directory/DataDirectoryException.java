@@ -70,7 +70,6 @@ public final class DataDirectoryException extends IOException {
     initCause(cause);
   }
 
-
   /** Returns the reason why the directory cannot be used. */
   public Problem problem() {
     return problem;

@@ -6,7 +6,7 @@ import java.util.List;
  * The identity of a data directory and its member. Peers use it to verify which member they are
  * connected to and that the member has not lost data.
  *
- * @param clusterId the cluster ID; see {@code Cluster.clusterId()}
+ * @param clusterId the cluster ID; see {@code MemberConfig.clusterId()}
  * @param memberId the member ID
  * @param directoryId a random ID assigned when the directory is created; detects a new directory
  *     with an existing member ID

@@ -72,7 +72,6 @@ public final class Batch {
     return offset;
   }
 
-
   /** Returns the offset just past this batch. */
   int end() {
     return offset + BatchFrame.spaceBytes(recordsBytes);

@@ -65,7 +65,6 @@ public final class NewSegment {
     return id;
   }
 
-
   /** Returns the space that the file occupies. May be called from any thread. */
   int filledBytes() {
     return used ? segmentBytes : filled;

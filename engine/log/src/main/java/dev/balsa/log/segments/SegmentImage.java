@@ -47,7 +47,6 @@ public final class SegmentImage {
     return new SegmentImage(bytes.flip());
   }
 
-
   /** Returns the content without the stamps. */
   public ByteBuffer content() {
     return content;

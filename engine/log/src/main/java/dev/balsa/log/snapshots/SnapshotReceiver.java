@@ -33,7 +33,6 @@ public final class SnapshotReceiver implements Closeable {
     this.settings = settings;
   }
 
-
   /** Returns the size of the complete file. */
   public long sizeBytes() {
     return sizeBytes;

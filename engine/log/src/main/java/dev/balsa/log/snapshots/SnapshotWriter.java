@@ -35,7 +35,6 @@ public final class SnapshotWriter extends OutputStream {
     draft.write(0, first);
   }
 
-
   /** Returns the number of content bytes written so far. */
   public long contentBytes() {
     return contentBytes;

@@ -41,7 +41,6 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
     return cost;
   }
 
-
   /** Completes the request with its result. */
   public final void succeed(T result) {
     release();

@@ -3,8 +3,7 @@ package dev.balsa.server.auth;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.balsa.core.Bytes;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import dev.balsa.log.Sha256;
 import java.security.SecureRandom;
 import java.util.Base64;
 
@@ -22,10 +21,6 @@ final class Secrets {
   }
 
   static Bytes sha256(String text) {
-    try {
-      return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
-    }
+    return Bytes.wrap(Sha256.newDigest().digest(text.getBytes(UTF_8)));
   }
 }

@@ -8,6 +8,7 @@ import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.log.Sha256;
 import dev.balsa.log.backup.CorruptBackupException;
 import dev.balsa.server.migration.bbolt.BboltReader;
 import dev.balsa.server.rpc.Protos;
@@ -68,7 +69,7 @@ public final class EtcdImport {
           "it has no SHA-256 checksum, so it is either truncated or copied from a data "
               + "directory, which requires --skip-hash-check");
     }
-    MessageDigest digest = EtcdSchema.digest();
+    MessageDigest digest = Sha256.newDigest();
     InputStream in = Channels.newInputStream(file);
     byte[] buffer = new byte[1 << 16];
     for (long left = file.size() - EtcdSchema.DIGEST_BYTES; left > 0; left -= buffer.length) {

@@ -3,8 +3,6 @@ package dev.balsa.server.migration;
 import dev.balsa.core.ByteReader;
 import dev.balsa.core.Bytes;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /** The bucket names, keys and number format of etcd's database. Numbers are 8 bytes, big-endian. */
 final class EtcdSchema {
@@ -31,13 +29,5 @@ final class EtcdSchema {
    */
   static long number(Bytes bytes) {
     return new ByteReader("a number", bytes).anyLong("value");
-  }
-
-  static MessageDigest digest() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
-    }
   }
 }

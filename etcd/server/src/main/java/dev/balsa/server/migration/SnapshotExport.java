@@ -6,6 +6,7 @@ import dev.balsa.etcd.rpc.SnapshotResponse;
 import dev.balsa.kv.Lease;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.history.History;
+import dev.balsa.log.Sha256;
 import dev.balsa.server.config.Version;
 import dev.balsa.server.migration.bbolt.BboltWriter;
 import dev.balsa.server.migration.bbolt.Bucket;
@@ -28,7 +29,7 @@ public final class SnapshotExport implements Iterator<SnapshotResponse> {
   private static final int CHUNK_BYTES = 32 << 10;
 
   private final BboltWriter file;
-  private final MessageDigest digest = EtcdSchema.digest();
+  private final MessageDigest digest = Sha256.newDigest();
   private final long heapBytes;
   private long remainingBytes;
   private boolean ended;

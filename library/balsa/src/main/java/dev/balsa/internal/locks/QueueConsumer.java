@@ -6,6 +6,7 @@ import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.ReadMode;
+import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.Compare;
@@ -39,7 +40,7 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
   public @Nullable KeyValue take(Deadline deadline) throws InterruptedException {
     // An interrupt must not lose an element that has been removed.
     return await(
-        () -> element(context.write(removal(), RangeResponse.class).awaitUninterruptibly()),
+        () -> KeyHandle.first(context.write(removal(), RangeResponse.class).awaitUninterruptibly()),
         deadline);
   }
 
@@ -64,10 +65,6 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
     return new TakeRequest(prefix, takenPrefix, 0, Bytes.EMPTY);
   }
 
-  private static @Nullable KeyValue element(RangeResponse response) {
-    return response.kvs().isEmpty() ? null : response.kvs().getFirst();
-  }
-
   private <T> @Nullable Delivery<T> mark(Codec<T> codec) throws InterruptedException {
     GrantedLease lease = Failures.naming(prefix, context.lease()::get);
     TakeRequest take =
@@ -76,7 +73,7 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
     KeyValue element;
     try {
       element =
-          element(
+          KeyHandle.first(
               (RangeResponse)
                   lease.use(context.requests().result(() -> response).about(take)::await));
     } catch (UnknownOutcomeException unknown) {

@@ -172,7 +172,6 @@ public final class LocalBackend implements Backend {
     return new LocalWatch(watches, keys, afterRevision, listener);
   }
 
-
   @Override
   public ApplicationThreads threads() {
     return threads;

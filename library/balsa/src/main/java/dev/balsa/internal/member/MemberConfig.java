@@ -7,6 +7,7 @@ import dev.balsa.exception.BalsaStartException;
 import dev.balsa.internal.machine.MachineType;
 import dev.balsa.internal.machine.MachineTypes;
 import dev.balsa.internal.requests.KeyLayout;
+import dev.balsa.log.Sha256;
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.net.HostPort;
@@ -19,8 +20,6 @@ import dev.balsa.node.Transport;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -312,13 +311,8 @@ public record MemberConfig(
     if (name.matches("0x[0-9a-f]{16}")) {
       return HexFormat.fromHexDigitsToLong(name.substring(2));
     }
-    try {
-      byte[] hash =
-          MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
-      return ByteBuffer.wrap(hash).getLong() & Long.MAX_VALUE;
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
-    }
+    byte[] hash = Sha256.newDigest().digest(name.getBytes(StandardCharsets.UTF_8));
+    return ByteBuffer.wrap(hash).getLong() & Long.MAX_VALUE;
   }
 
   /** Returns what the first start records: the initial voters, or that the member joins. */

@@ -14,6 +14,7 @@ import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.log.Sha256;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.sessions.SessionCommand;
 import dev.balsa.node.sessions.SessionLimits;
@@ -21,8 +22,6 @@ import dev.balsa.node.sessions.SessionResult;
 import dev.balsa.node.sessions.Sessions;
 import dev.balsa.node.turns.RequestErrors;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
@@ -87,12 +86,8 @@ public final class RemoteSessions {
 
   /** Returns 62 bits of a SHA-256 hash. */
   private static long hash(Bytes input) {
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(input.toArray());
-      return ByteBuffer.wrap(digest).getLong() >>> 2;
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every JVM supports SHA-256", e);
-    }
+    byte[] digest = Sha256.newDigest().digest(input.toArray());
+    return ByteBuffer.wrap(digest).getLong() >>> 2;
   }
 
   /**

@@ -1,6 +1,5 @@
 package dev.balsa.internal.requests;
 
-import dev.balsa.exception.RejectedException;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.watch.WatchHub;
@@ -76,7 +75,6 @@ public final class KeyWatches {
       isDraining = false;
     }
   }
-
 
   public boolean isClosed() {
     return isClosed;

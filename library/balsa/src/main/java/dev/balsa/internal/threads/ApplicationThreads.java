@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,7 +101,6 @@ public interface ApplicationThreads extends NanoClock {
             completions());
     return mapped;
   }
-
 
   /** Unwraps a {@link CompletionException}. */
   private static Throwable cause(Throwable failure) {

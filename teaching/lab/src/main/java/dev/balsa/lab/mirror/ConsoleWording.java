@@ -91,5 +91,4 @@ public enum ConsoleWording {
               "unknown edition '" + name + "'; expected standard or 2021");
     };
   }
-
 }

@@ -109,5 +109,4 @@ public record Layout(Path directory, int size, int basePort) {
   public Path hidden(String name) {
     return directory.resolve(HIDDEN).resolve(name);
   }
-
 }

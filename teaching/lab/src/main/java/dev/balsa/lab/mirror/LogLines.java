@@ -82,7 +82,6 @@ final class LogLines {
     bytes -= line.text().length();
   }
 
-
   ByteBuffer content() {
     ByteBuffer content = ByteBuffer.allocate(bytes);
     for (Line line : lines) {

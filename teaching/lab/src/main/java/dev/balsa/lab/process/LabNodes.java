@@ -55,15 +55,12 @@ public record LabNodes(Layout layout, Launch launch, List<String> options)
               .formatted(alive.getFirst().node(), layout.directory(), alive.getFirst().pid()),
           false);
     }
-    for (long node : layout.nodes()) {
-      for (int port : List.of(layout.peerPort(node), layout.clientPort(node))) {
-        if (!PortOwner.isFree(port)) {
-          throw new BusyException(
-              PortOwner.inUseMessage(port)
-                  + " Stop that process, or choose other ports with --base-port.",
-              true);
-        }
-      }
+    List<Integer> busy = PortOwner.busyPorts(layout);
+    if (!busy.isEmpty()) {
+      throw new BusyException(
+          PortOwner.inUseMessage(busy.getFirst())
+              + " Stop that process, or choose other ports with --base-port.",
+          true);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.balsa.lab.process;
 
+import dev.balsa.lab.mirror.Layout;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks whether a local port is free, and finds the process that uses it. */
@@ -27,6 +29,14 @@ public final class PortOwner {
     } catch (IOException busy) {
       return false;
     }
+  }
+
+  /** Returns the peer and client ports of a lab that are in use, in the order of the nodes. */
+  public static List<Integer> busyPorts(Layout layout) {
+    return layout.nodes().stream()
+        .flatMap(node -> Stream.of(layout.peerPort(node), layout.clientPort(node)))
+        .filter(port -> !isFree(port))
+        .toList();
   }
 
   /**

@@ -93,8 +93,6 @@ public final class Terminal implements AutoCloseable {
     enter();
   }
 
-
-
   /**
    * Returns the next key, or 0 if none is pressed within about 100 ms. Escape sequences, such as
    * arrow keys, also return 0.

@@ -46,14 +46,7 @@ public record MachineFacts(List<String> lines, @Nullable String fault) {
       lines.add("Write access    no: " + denied);
       fault = "the lab directory " + directory + " is not writable";
     }
-    List<Integer> busy = new ArrayList<>();
-    for (long node : layout.nodes()) {
-      for (int port : List.of(layout.peerPort(node), layout.clientPort(node))) {
-        if (!PortOwner.isFree(port)) {
-          busy.add(port);
-        }
-      }
-    }
+    List<Integer> busy = PortOwner.busyPorts(layout);
     String ports =
         layout.peerPort(1)
             + "-"

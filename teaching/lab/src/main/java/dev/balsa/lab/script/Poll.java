@@ -2,14 +2,13 @@ package dev.balsa.lab.script;
 
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** Polls until a condition holds or a timeout elapses. */
 public final class Poll {
   /** The bound on every wait. It only ends a run that is stuck, and is not a measure of speed. */
   static final long TIMEOUT_MILLIS = 60_000;
 
-  private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long STEP_MILLIS = 50;
 
   private Poll() {}
 
@@ -46,7 +45,7 @@ public final class Poll {
               notYet);
         }
       }
-      pause(STEP_NANOS);
+      Thread.sleep(STEP_MILLIS);
     }
   }
 
@@ -66,16 +65,6 @@ public final class Poll {
 
   /** Sleeps for an observation period. The caller compares the state before and after it. */
   public static void watch(long millis) throws InterruptedException {
-    pause(TimeUnit.MILLISECONDS.toNanos(millis));
-  }
-
-  private static void pause(long nanos) throws InterruptedException {
-    long end = System.nanoTime() + nanos;
-    for (long left = nanos; left > 0; left = end - System.nanoTime()) {
-      LockSupport.parkNanos(left);
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
-      }
-    }
+    Thread.sleep(millis);
   }
 }

@@ -1,8 +1,7 @@
 package dev.balsa.lab.transcript;
 
+import dev.balsa.log.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,17 +55,13 @@ public record Assignment(String srn, String variable, String first, String secon
   }
 
   private static String suffix(String srn, int which) {
-    try {
-      byte[] hash =
-          MessageDigest.getInstance("SHA-256")
-              .digest(("balsa lab " + which + " " + srn).getBytes(StandardCharsets.UTF_8));
-      StringBuilder text = new StringBuilder(SUFFIX_LENGTH);
-      for (int i = 0; i < SUFFIX_LENGTH; i++) {
-        text.append(LETTERS.charAt(hash[i] & LETTERS.length() - 1));
-      }
-      return text.toString();
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
+    byte[] hash =
+        Sha256.newDigest()
+            .digest(("balsa lab " + which + " " + srn).getBytes(StandardCharsets.UTF_8));
+    StringBuilder text = new StringBuilder(SUFFIX_LENGTH);
+    for (int i = 0; i < SUFFIX_LENGTH; i++) {
+      text.append(LETTERS.charAt(hash[i] & LETTERS.length() - 1));
     }
+    return text.toString();
   }
 }
