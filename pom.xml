@@ -50,10 +50,7 @@
     <module>testing/simulator</module>
     <module>testing/testkit</module>
     <module>testing/faults</module>
-    <module>testing/contract</module>
-    <module>testing/interleavings</module>
-    <module>testing/fuzz</module>
-    <module>testing/golden</module>
+    <module>testing/integration</module>
     <module>testing/architecture</module>
     <module>testing/style</module>
     <module>teaching/lab</module>

@@ -36,7 +36,7 @@ jobs:
           name: campaign-${{ strategy.job-index }}
           path: |
             target/campaign/
-            testing/fuzz/corpus/
+            testing/integration/corpus/
           retention-days: 30
 
   acceptance:

@@ -24,7 +24,8 @@ import picocli.CommandLine.Model.CommandSpec;
  * adds the new names to the list, but removes none.
  */
 final class PromisedNamesTest {
-  private static final Path PROMISED = Sources.root().resolve("testing/golden/promised-names.txt");
+  private static final Path PROMISED =
+      Sources.root().resolve("testing/integration/golden/promised-names.txt");
 
   private final Set<String> names = new TreeSet<>();
 

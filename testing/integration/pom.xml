@@ -9,15 +9,36 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>balsa-fuzz</artifactId>
-  <name>Balsa fuzz tests</name>
-  <description>Fuzz targets and their corpus. The build replays the corpus, and bin/fuzz extends it.</description>
+  <artifactId>balsa-integration-tests</artifactId>
+  <name>Balsa integration tests</name>
+  <description>Tests that span modules: the contract of the library's API, golden files, fuzz targets and thread schedules. Not published.</description>
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>dev.balsa</groupId>
+      <artifactId>balsa-cli</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.balsa</groupId>
+      <artifactId>balsa-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.balsa</groupId>
+      <artifactId>balsa-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.balsa</groupId>
+      <artifactId>balsa-faults</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>dev.balsa</groupId>
       <artifactId>balsa-lab</artifactId>
@@ -69,6 +90,14 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+    </profile>
+
+    <!-- The interleaving tests run one thread at a time, and switches are fastest on a single carrier. -->
+    <profile>
+      <id>faults</id>
+      <properties>
+        <surefire.jvm.args>-Djdk.virtualThreadScheduler.parallelism=1</surefire.jvm.args>
+      </properties>
     </profile>
 
     <!-- For bin/fuzz. Replaying the corpus does not need Jazzer, whose JUnit extension needs an agent. -->

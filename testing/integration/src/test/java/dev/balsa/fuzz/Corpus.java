@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The file {@code testing/fuzz/corpus/NAME.txt}, which names a target and holds its inputs.
+ * The file {@code testing/integration/corpus/NAME.txt}, which names a target and holds its inputs.
  *
  * <pre>
  * # What the target covers; bin/fuzz --help prints this line
@@ -26,7 +26,7 @@ record Corpus(String name, List<String> header, List<String> inputs) {
   /** Limits the size of the repository and the time of a replay. */
   private static final int INPUT_CHARACTERS_MAX = 48_000;
 
-  private static final Path DIRECTORY = Sources.root().resolve("testing/fuzz/corpus");
+  private static final Path DIRECTORY = Sources.root().resolve("testing/integration/corpus");
 
   static List<String> names() throws IOException {
     try (Stream<Path> files = Files.list(DIRECTORY)) {

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.Arguments;
 
 /**
- * Named byte strings, stored as hex dumps in {@code testing/golden/level-N}. A dump omits the rows
- * that contain only zeros.
+ * Named byte strings, stored as hex dumps in {@code testing/integration/golden/level-N}. A dump
+ * omits the rows that contain only zeros.
  */
 record GoldenFile(int level, String name) {
   private static final int ROW_BYTES = 32;
@@ -78,7 +78,8 @@ record GoldenFile(int level, String name) {
               .collect(joining()));
     }
     Map<String, Bytes> golden = read();
-    String advice = "this build differs from " + path() + "; see testing/golden/README.md";
+    String advice =
+        "this build differs from " + path() + "; see testing/integration/golden/README.md";
     assertThat(written.keySet()).as(advice).containsExactlyInAnyOrderElementsOf(golden.keySet());
     written.forEach((sample, bytes) -> {
       Bytes expected = requireNonNull(golden.get(sample));
@@ -113,7 +114,9 @@ record GoldenFile(int level, String name) {
   }
 
   private Path path() {
-    return Sources.root().resolve("testing/golden/level-" + level).resolve(name + ".txt");
+    return Sources.root()
+        .resolve("testing/integration/golden/level-" + level)
+        .resolve(name + ".txt");
   }
 
   private static String dump(String sample, Bytes bytes) {

@@ -155,7 +155,8 @@ final class FuzzRun {
 
   private int report(int status) throws IOException {
     String result = status == PASSED ? "passed" : status == FINDING ? "failed" : "error";
-    String replay = "./mvnw -pl testing/fuzz -am test -Dtest=CorpusTest -Dbalsa.fuzz=" + name;
+    String replay =
+        "./mvnw -pl testing/integration -am test -Dtest=CorpusTest -Dbalsa.fuzz=" + name;
     Path logs = Sources.root().relativize(directory);
     int inputs = Corpus.read(name).inputs().size();
     if (Boolean.getBoolean("balsa.fuzz.json")) {
