@@ -70,6 +70,8 @@
     <errorprone.module.args />
     <surefire.jvm.args />
     <surefire.pages />
+    <!-- The forkCount of the modules for which nearly all others wait. With a single test JVM, a core would be idle. -->
+    <forkCount.bottleneck>2</forkCount.bottleneck>
 
     <!-- JUnit tag expressions. A tier's profile turns its own expression on and the quick one off. -->
     <tier.quick>none() | quick</tier.quick>
@@ -573,6 +575,7 @@
         <tier.system>system</tier.system>
         <!-- These tests mostly wait for timers. -->
         <forkCount>4</forkCount>
+        <forkCount.bottleneck>4</forkCount.bottleneck>
         <surefire.runOrder>alphabetical</surefire.runOrder>
         <balsa.effort>ci</balsa.effort>
       </properties>
@@ -606,6 +609,8 @@
       <properties>
         <tier.quick>off</tier.quick>
         <tier.faults>faults</tier.faults>
+        <!-- The long simulations already use two threads, and need a large heap. -->
+        <forkCount.bottleneck>1</forkCount.bottleneck>
         <balsa.effort>ci</balsa.effort>
       </properties>
     </profile>
@@ -627,6 +632,7 @@
       </activation>
       <properties>
         <tier.quick>none() | any()</tier.quick>
+        <forkCount.bottleneck>1</forkCount.bottleneck>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>

@@ -15,6 +15,7 @@
 
   <properties>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <forkCount>${forkCount.bottleneck}</forkCount>
   </properties>
 
   <dependencies>

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.net.Security;
 import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -96,6 +97,7 @@ class MetricsPortTest {
   }
 
   @Test
+  @SystemTest // closing the server waits for the paused request until a real timer expires
   void respondsWhenClientPortIsFullAndClosesWithServer() throws Exception {
     RawHttp open;
     try (TestServer served = new TestServer(TestSettings.SERVER.withConnectionsMax(1));

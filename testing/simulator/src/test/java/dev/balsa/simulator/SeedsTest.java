@@ -41,8 +41,10 @@ class SeedsTest {
   private static final List<String> SIMULATED_MODULES =
       List.of("engine/core", "engine/log", "engine/node", "engine/kv", "testing/simulator");
 
-  private static final int QUICK_SEEDS = 32;
-  private static final int SEEDS = Effort.choose(QUICK_SEEDS, 100, SEEDS_FOR_ALL_MARKS);
+  /** The faults tier always runs the seeds from 1 to this one, which include the quick tier's. */
+  private static final int FIXED_SEEDS = 32;
+
+  private static final int SEEDS = Effort.choose(8, 100, SEEDS_FOR_ALL_MARKS);
 
   /** Each batch is a separate test, so that a long run stays within the timeout of a test. */
   private static final int BATCH_SIZE = 50;
@@ -82,10 +84,9 @@ class SeedsTest {
     long start = System.nanoTime();
     Report total = new Report();
     List<DynamicTest> tests = new ArrayList<>();
-    // .ci/run executes this module's quick tests only as part of the faults tier.
     if (Effort.choose(false, true, false)) {
-      long[] seeds = LongStream.rangeClosed(1, QUICK_SEEDS).toArray();
-      tests.add(dynamicTest("the seeds of the quick tier", () -> run(seeds, new Report())));
+      long[] seeds = LongStream.rangeClosed(1, FIXED_SEEDS).toArray();
+      tests.add(dynamicTest("the fixed seeds", () -> run(seeds, new Report())));
     }
     long[] all =
         LongStream.iterate(first, seed -> seed + 1)
