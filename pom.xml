@@ -35,8 +35,8 @@
     <module>engine/node</module>
     <module>engine/net</module>
     <module>engine/kv</module>
-    <module>etcd/api</module>
-    <module>etcd/client</module>
+    <module>protocol/api</module>
+    <module>protocol/client</module>
     <module>library/bom</module>
     <module>library/balsa</module>
     <module>library/client</module>

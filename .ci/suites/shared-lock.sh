@@ -4,12 +4,12 @@
 prepare() {
   packages python3-etcd3 &&
     "$("$root/bin/find-jdk.sh" 25)/bin/javac" -proc:none -cp "$root/target/launcher/balsa.jar" -d . \
-      "$root/etcd/server/src/test/java/dev/balsa/server/process/LockContender.java"
+      "$root/etcd/server/src/test/java/dev/balsa/server/LockContender.java"
 }
 
 member() {
   exec "$("$root/bin/find-jdk.sh" 25)/bin/java" -Xmx256m -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED \
-    -cp "$root/target/launcher/balsa.jar:." dev.balsa.server.process.LockContender "$@"
+    -cp "$root/target/launcher/balsa.jar:." dev.balsa.server.LockContender "$@"
 }
 
 # locked CLIENT COMMAND: execs a client that runs a shell command under the lock.

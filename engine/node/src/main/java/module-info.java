@@ -30,9 +30,6 @@ module dev.balsa.node {
       dev.balsa.client,
       dev.balsa.simulator,
       dev.balsa.testkit;
-  exports dev.balsa.node.timing to
-      dev.balsa,
-      dev.balsa.net;
   exports dev.balsa.node.transport to
       dev.balsa,
       dev.balsa.net,

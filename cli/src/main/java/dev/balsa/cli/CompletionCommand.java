@@ -1,6 +1,6 @@
 package dev.balsa.cli;
 
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine;

@@ -6,7 +6,7 @@ import dev.balsa.core.json.JsonWriter;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.PortOwner;
 import dev.balsa.log.disk.FileChecks;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package dev.balsa.cli;
 
 import dev.balsa.cli.output.Faq;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.concurrent.Callable;

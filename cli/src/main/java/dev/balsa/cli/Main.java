@@ -5,7 +5,7 @@ import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.output.Faq;
 import dev.balsa.cli.server.AsyncOutputStream;
 import dev.balsa.cli.server.ServerCommand;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -129,9 +129,9 @@ public final class Main implements Callable<Integer> {
   public static CommandLine commandLine(String command) {
     Main main = new Main();
     CommandLine line = new CommandLine(main);
-    Commands.addTo(line, command.equals("set") ? "put" : command);
+    Subcommands.addTo(line, command.equals("set") ? "put" : command);
     line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
-    line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Commands::render);
+    line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Subcommands::render);
     line.setUsageHelpAutoWidth(true);
     line.setParameterExceptionHandler((error, args) -> {
       UsageError.print(error);

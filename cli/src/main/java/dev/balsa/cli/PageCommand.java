@@ -1,6 +1,6 @@
 package dev.balsa.cli;
 
-import dev.balsa.cli.client.Endpoints;
+import dev.balsa.cli.client.EndpointOptions;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.output.Faq;
 import dev.balsa.lab.mirror.DirectorySettings;
@@ -12,7 +12,7 @@ import dev.balsa.lab.page.Observation;
 import dev.balsa.lab.page.ObservedMember;
 import dev.balsa.lab.page.PageServer;
 import dev.balsa.lab.page.Recording;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -62,7 +62,7 @@ final class PageCommand implements Callable<Integer> {
       description = "A lab directory, or a recording such as run.ndjson.")
   private @Nullable Path path;
 
-  @Mixin private Endpoints endpoints;
+  @Mixin private EndpointOptions endpoints;
 
   @Option(
       names = "--port",
@@ -139,8 +139,8 @@ final class PageCommand implements Callable<Integer> {
   private ClusterEvents follow() throws IOException {
     ClusterSearch found = ClusterSearch.among(endpoints.addresses(), endpoints::shortTimeoutClient);
     Map<String, String> clusters = new LinkedHashMap<>();
-    found.clusters().forEach((port, cluster) -> clusters.put(Endpoints.text(port), cluster));
-    Endpoints.rejectDifferentClusters(clusters);
+    found.clusters().forEach((port, cluster) -> clusters.put(EndpointOptions.text(port), cluster));
+    EndpointOptions.rejectDifferentClusters(clusters);
     String silent = String.join("\n", found.unreachable().values());
     if (found.members().isEmpty()) {
       throw new Failure(ExitCode.UNAVAILABLE, "No member responds:\n" + silent);

@@ -1,6 +1,6 @@
 package dev.balsa.cli;
 
-import dev.balsa.cli.client.Endpoints;
+import dev.balsa.cli.client.EndpointOptions;
 import dev.balsa.cli.server.Flags;
 import dev.balsa.cli.server.ServerFlags;
 import dev.balsa.cli.server.ServerLog;
@@ -64,7 +64,7 @@ public final class TrainingRun {
         EtcdClient client = new EtcdClient(server.clientAddress())) {
       server.awaitReady();
       server.member().raftNode().takeSnapshot().join();
-      String endpoints = "--endpoints=" + Endpoints.text(server.clientAddress());
+      String endpoints = "--endpoints=" + EndpointOptions.text(server.clientAddress());
       Main.commandLine("put").execute("put", endpoints, "key", "value");
       Main.commandLine("get").execute("get", endpoints, "key");
       Main.commandLine("status").execute("status", endpoints);

@@ -3,7 +3,7 @@ package dev.balsa.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.cli.output.Faq;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import dev.balsa.testing.Sources;
 import java.nio.file.Files;
 import java.nio.file.Path;

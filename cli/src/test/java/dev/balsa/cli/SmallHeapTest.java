@@ -19,7 +19,7 @@ import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.MemberCommand;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.CampaignOnly;
 import dev.balsa.testing.Sources;

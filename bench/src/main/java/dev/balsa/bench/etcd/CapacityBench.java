@@ -1,7 +1,7 @@
 package dev.balsa.bench.etcd;
 
+import dev.balsa.bench.framework.BenchClients;
 import dev.balsa.bench.framework.Benchmark;
-import dev.balsa.bench.framework.Connections;
 import dev.balsa.bench.framework.KvRequests;
 import dev.balsa.bench.framework.LoadGenerator;
 import dev.balsa.bench.framework.ProcessUsage;
@@ -102,7 +102,7 @@ public final class CapacityBench extends Benchmark {
   protected boolean run(Path directory) throws IOException, InterruptedException {
     Check.range("--overwrite", overwritePercent, 1, 75);
     StoreShape shape = new StoreShape((int) Math.ceil(gigabytes * 1e9 / valueBytes), valueBytes);
-    Connections.useOneThread();
+    BenchClients.useOneThread();
     Dataset dataset = new Dataset(shape);
     progress("the store has " + shape);
     try (LocalCluster cluster = LocalCluster.create(2, command(), directory.resolve("cluster"))) {

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** The results of all servers in all rounds, relative to one of the servers. */
 final class Comparison {
-  private record Key(String part, Metric metric, String server) {}
+  private record Key(String part, ComparedMetric metric, String server) {}
 
   private final Map<Key, Samples> results = new LinkedHashMap<>();
   private final String baseline;
@@ -20,7 +20,7 @@ final class Comparison {
     this.baseline = baseline;
   }
 
-  void add(String part, Metric metric, String server, int round, double value) {
+  void add(String part, ComparedMetric metric, String server, int round, double value) {
     results.computeIfAbsent(new Key(part, metric, server), _ -> new Samples()).add(round, value);
   }
 
@@ -29,8 +29,10 @@ final class Comparison {
     List<Row> rows = new ArrayList<>();
     for (Key key : compared()) {
       Samples ratios = samples(key).dividedBy(baselineOf(key));
-      Metric metric =
-          baseline.equals(Programs.ETCD) ? key.metric : key.metric.withTarget(Metric.NO_TARGET);
+      ComparedMetric metric =
+          baseline.equals(Programs.ETCD)
+              ? key.metric
+              : key.metric.withTarget(ComparedMetric.NO_TARGET);
       rows.add(
           new Row()
               .add("part", "part", key.part)

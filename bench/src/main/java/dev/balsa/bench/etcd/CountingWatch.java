@@ -7,7 +7,7 @@ import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.faults.LocalCluster;
-import dev.balsa.faults.workload.Requests;
+import dev.balsa.faults.workload.TextRequests;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,7 +21,7 @@ final class CountingWatch {
 
   /** Creates the watcher, which asks for previous values. */
   CountingWatch(EtcdClient client, String prefix) {
-    RangeRequest.Builder keys = Requests.prefix(prefix);
+    RangeRequest.Builder keys = TextRequests.prefix(prefix);
     WatchRequest.Builder request = WatchRequest.newBuilder();
     request
         .getCreateRequestBuilder()

@@ -1,14 +1,14 @@
 package dev.balsa.bench.etcd;
 
-import static dev.balsa.bench.etcd.Metric.cost;
-import static dev.balsa.bench.etcd.Metric.rate;
+import static dev.balsa.bench.etcd.ComparedMetric.cost;
+import static dev.balsa.bench.etcd.ComparedMetric.rate;
 
 import dev.balsa.bench.etcd.Programs.Server;
 import dev.balsa.bench.far.Environment;
 import dev.balsa.bench.framework.BarChart;
+import dev.balsa.bench.framework.BenchClients;
 import dev.balsa.bench.framework.Benchmark;
 import dev.balsa.bench.framework.ChartOption;
-import dev.balsa.bench.framework.Connections;
 import dev.balsa.bench.framework.KvRequests;
 import dev.balsa.bench.framework.Measurement;
 import dev.balsa.bench.framework.ProcessUsage;
@@ -66,7 +66,7 @@ public final class EtcdBench extends Benchmark {
   /** Measures one server once. */
   @FunctionalInterface
   private interface Turn {
-    void take(ObjDoubleConsumer<Metric> results) throws IOException, InterruptedException;
+    void take(ObjDoubleConsumer<ComparedMetric> results) throws IOException, InterruptedException;
   }
 
   @Mixin private final Programs programs = new Programs();
@@ -133,7 +133,7 @@ public final class EtcdBench extends Benchmark {
     Check.range("--warm-up", warmUpSeconds, 0, 600);
     Check.range("--rate", zoneRate, 1, 100_000);
     List<Fault> faults = Fault.parse(faultNames, MEMBERS);
-    Connections.useOneThread();
+    BenchClients.useOneThread();
     List<Server> servers = programs.servers(!withoutEtcd);
     Comparison comparison = new Comparison(servers.getFirst().name());
     for (Part part : parts) {
@@ -274,7 +274,7 @@ public final class EtcdBench extends Benchmark {
   }
 
   private static void putAndRead(
-      LocalCluster cluster, Duration duration, ObjDoubleConsumer<Metric> results)
+      LocalCluster cluster, Duration duration, ObjDoubleConsumer<ComparedMetric> results)
       throws IOException, InterruptedException {
     // Keeps the store small. Otherwise the faster server would hold more history.
     KvRequests.compact(cluster.client(cluster.awaitLeader()));
@@ -337,7 +337,7 @@ public final class EtcdBench extends Benchmark {
   }
 
   /** Reports the largest member. Only the peak includes mapped files, such as etcd's database. */
-  private static void memory(LocalCluster cluster, ObjDoubleConsumer<Metric> results)
+  private static void memory(LocalCluster cluster, ObjDoubleConsumer<ComparedMetric> results)
       throws IOException {
     double peak = 0;
     double anonymous = 0;

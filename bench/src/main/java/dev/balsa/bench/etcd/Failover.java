@@ -1,6 +1,6 @@
 package dev.balsa.bench.etcd;
 
-import dev.balsa.bench.framework.Connections;
+import dev.balsa.bench.framework.BenchClients;
 import dev.balsa.bench.framework.KvRequests;
 import dev.balsa.bench.framework.LoadGenerator;
 import dev.balsa.etcd.client.EtcdClient;
@@ -51,7 +51,7 @@ final class Failover {
   static Stalls measure(LocalCluster cluster, Fault fault)
       throws IOException, InterruptedException {
     int leaderIndex = (int) cluster.awaitLeader() - 1;
-    try (Connections connections = new Connections(cluster)) {
+    try (BenchClients connections = new BenchClients(cluster)) {
       Failover failover =
           new Failover(cluster.ids().stream().map(connections::open).toList(), leaderIndex);
       try (var _ = LoadGenerator.closedLoop(CLIENTS, failover::write);

@@ -1,7 +1,7 @@
 package dev.balsa.bench.etcd;
 
 import com.google.protobuf.ByteString;
-import dev.balsa.bench.framework.Connections;
+import dev.balsa.bench.framework.BenchClients;
 import dev.balsa.bench.framework.KvRequests;
 import dev.balsa.bench.framework.LoadGenerator;
 import dev.balsa.bench.framework.Measurement;
@@ -11,7 +11,7 @@ import dev.balsa.etcd.rpc.Compare;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.faults.LocalCluster;
-import dev.balsa.faults.workload.Requests;
+import dev.balsa.faults.workload.TextRequests;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -52,7 +52,7 @@ final class KubernetesLoad {
     this.cluster = cluster;
     EtcdClient client = cluster.client(cluster.awaitLeader());
     KvRequests.putAll(client, OBJECTS, 100, i -> KvRequests.put(key(i), VALUE));
-    var objects = client.call(Rpc.RANGE, Requests.prefix(PREFIX).setKeysOnly(true).build());
+    var objects = client.call(Rpc.RANGE, TextRequests.prefix(PREFIX).setKeysOnly(true).build());
     modRevisions =
         new AtomicLongArray(
             objects.getKvsList().stream().mapToLong(pair -> pair.getModRevision()).toArray());
@@ -80,7 +80,7 @@ final class KubernetesLoad {
     // Keeps the watch of a lagging member from seeing the updates of the previous measurement.
     cluster.awaitLeader();
     updates.reset();
-    try (Connections connections = new Connections(cluster)) {
+    try (BenchClients connections = new BenchClients(cluster)) {
       // Like an API server, each member's client has one connection for all of its requests.
       List<EtcdClient> clients = cluster.ids().stream().map(connections::open).toList();
       List<CountingWatch> watches =
@@ -134,7 +134,10 @@ final class KubernetesLoad {
 
   private static CompletableFuture<Long> readPage(EtcdClient client, int first, long revision) {
     RangeRequest.Builder range =
-        Requests.prefix(PREFIX).setKey(KEYS.get(first)).setLimit(PAGE_SIZE).setRevision(revision);
+        TextRequests.prefix(PREFIX)
+            .setKey(KEYS.get(first))
+            .setLimit(PAGE_SIZE)
+            .setRevision(revision);
     return client
         .callAsync(Rpc.RANGE, range.build(), null)
         .thenApply(response -> {

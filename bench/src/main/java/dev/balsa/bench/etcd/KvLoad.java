@@ -1,7 +1,7 @@
 package dev.balsa.bench.etcd;
 
 import com.google.protobuf.ByteString;
-import dev.balsa.bench.framework.Connections;
+import dev.balsa.bench.framework.BenchClients;
 import dev.balsa.bench.framework.KvRequests;
 import dev.balsa.bench.framework.LoadGenerator;
 import dev.balsa.bench.framework.Measurement;
@@ -46,7 +46,7 @@ final class KvLoad {
   }
 
   static void fill(LocalCluster cluster, int keys) throws IOException, InterruptedException {
-    try (Connections connections = new Connections(cluster)) {
+    try (BenchClients connections = new BenchClients(cluster)) {
       KvRequests.putAll(
           connections.open(cluster.awaitLeader()), keys, 100, i -> KvRequests.put(key(i), VALUE));
     }
@@ -70,7 +70,7 @@ final class KvLoad {
   static Measurement measure(
       LocalCluster cluster, int clients, Request request, Duration rampUp, Duration duration)
       throws IOException, InterruptedException {
-    try (Connections connections = new Connections(cluster);
+    try (BenchClients connections = new BenchClients(cluster);
         LoadGenerator load = start(connections, cluster.awaitLeader(), clients, request)) {
       Thread.sleep(rampUp);
       Measurement measured = load.measure(duration, processes(cluster));
@@ -79,7 +79,7 @@ final class KvLoad {
     }
   }
 
-  static LoadGenerator start(Connections connections, long leader, int clients, Request request) {
+  static LoadGenerator start(BenchClients connections, long leader, int clients, Request request) {
     List<EtcdClient> pool =
         Stream.generate(() -> connections.open(leader))
             .limit(Math.min(clients, MAX_CONNECTIONS))

@@ -1,7 +1,7 @@
 package dev.balsa.bench.etcd;
 
+import dev.balsa.bench.framework.BenchClients;
 import dev.balsa.bench.framework.Benchmark;
-import dev.balsa.bench.framework.Connections;
 import dev.balsa.bench.framework.LoadGenerator;
 import dev.balsa.bench.framework.Measurement;
 import dev.balsa.bench.framework.ProcessUsage;
@@ -122,7 +122,7 @@ public final class LargeBench extends Benchmark {
   protected boolean run(Path directory) throws IOException, InterruptedException {
     Check.range("--seconds", seconds, 1, 60);
     Check.range("--restarts", restarts, 1, 100);
-    Connections.useOneThread();
+    BenchClients.useOneThread();
     List<Row> rows = new ArrayList<>();
     Path data = directory.resolve("cluster");
     for (StoreShape shape : shapes.list()) {
@@ -187,7 +187,7 @@ public final class LargeBench extends Benchmark {
     void measure() throws IOException, InterruptedException {
       double emptyRestart = restartSeconds();
       report(EMPTY_MEMORY, memory());
-      try (Connections connections = new Connections(cluster)) {
+      try (BenchClients connections = new BenchClients(cluster)) {
         EtcdClient client = connections.open(1);
         int warmUp = shape.keys() / 2;
         write(client, 0, warmUp);
@@ -215,7 +215,7 @@ public final class LargeBench extends Benchmark {
 
     /** Runs last, so that its history does not count toward the memory and the restart. */
     private void measureHistory() throws IOException, InterruptedException {
-      try (Connections connections = new Connections(cluster)) {
+      try (BenchClients connections = new BenchClients(cluster)) {
         EtcdClient client = connections.open(1);
         RangeRequest any = RangeRequest.newBuilder().setKey(Dataset.key(0)).build();
         long revision = client.call(Rpc.RANGE, any).getHeader().getRevision();
@@ -290,7 +290,7 @@ public final class LargeBench extends Benchmark {
       return nanos;
     }
 
-    private double readMicros(Connections connections, int clients, int count)
+    private double readMicros(BenchClients connections, int clients, int count)
         throws IOException, InterruptedException {
       KvLoad.Request read =
           client ->
@@ -305,7 +305,7 @@ public final class LargeBench extends Benchmark {
     }
 
     /** Overwrites the oldest tenth of the keys, whose previous values are in no cache. */
-    private void measureWatchers(Connections connections, EtcdClient client)
+    private void measureWatchers(BenchClients connections, EtcdClient client)
         throws IOException, InterruptedException {
       List<CountingWatch> watches =
           Stream.generate(() -> new CountingWatch(connections.open(1), Dataset.PREFIX))

@@ -107,7 +107,7 @@ final class Loads {
   private List<Result> reads(Calibration limits) throws IOException, InterruptedException {
     double limit = limits.readMillis();
     int follower = follower();
-    Run lone =
+    Run run =
         measure(() -> LoadGenerator.closedLoop(1, _ -> cluster.read(follower, 0)), 0, duration);
     // In a closed loop, the readers would fall into step and share one round of confirmations.
     int perSecond = Math.clamp(Math.round(READERS * 1e3 / limit), 1, READS_PER_SECOND_MAX);
@@ -115,7 +115,7 @@ final class Loads {
     Run many =
         measure(() -> LoadGenerator.openLoop(perSecond, _ -> cluster.read(member, 0)), 0, duration);
     return List.of(
-        lone.result(Figure.FOLLOWER_READ, lone.millis(50), limit),
+        run.result(Figure.FOLLOWER_READ, run.millis(50), limit),
         many.result(Figure.LEADER_READS, many.millis(90), limit));
   }
 

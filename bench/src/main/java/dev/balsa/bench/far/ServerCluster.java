@@ -1,7 +1,7 @@
 package dev.balsa.bench.far;
 
 import com.google.protobuf.ByteString;
-import dev.balsa.bench.framework.Connections;
+import dev.balsa.bench.framework.BenchClients;
 import dev.balsa.bench.framework.KvRequests;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 final class ServerCluster implements Cluster {
   private final PortBlock ports = PortBlock.claim();
   private final LocalCluster processes;
-  private final Connections connections;
+  private final BenchClients connections;
   private final Map<Integer, EtcdClient> clients = new HashMap<>();
 
   /** Starts the members, without waiting for them. */
@@ -36,7 +36,7 @@ final class ServerCluster implements Cluster {
     Files.createDirectories(directory);
     List<LocalMember> members = environment.members(SIZE, ports, directory);
     processes = LocalCluster.of(members, MemberCommand.etcd(program, "--log-level=error"));
-    connections = new Connections(processes);
+    connections = new BenchClients(processes);
     processes.startAll();
   }
 

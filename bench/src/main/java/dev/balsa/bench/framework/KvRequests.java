@@ -6,7 +6,7 @@ import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.CompactionRequest;
 import dev.balsa.etcd.rpc.PutRequest;
 import dev.balsa.etcd.rpc.TxnRequest;
-import dev.balsa.faults.workload.Requests;
+import dev.balsa.faults.workload.TextRequests;
 import java.util.Random;
 import java.util.function.IntFunction;
 
@@ -28,7 +28,9 @@ public final class KvRequests {
 
   /** Counts the keys with a prefix. */
   public static long count(EtcdClient client, String prefix) {
-    return client.call(Rpc.RANGE, Requests.prefix(prefix).setCountOnly(true).build()).getCount();
+    return client
+        .call(Rpc.RANGE, TextRequests.prefix(prefix).setCountOnly(true).build())
+        .getCount();
   }
 
   /** Discards all history, and waits until the member has done so. */

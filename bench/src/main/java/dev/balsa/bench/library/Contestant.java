@@ -38,13 +38,13 @@ public final class Contestant {
   private static final Duration RAMP_UP = Duration.ofMillis(100);
 
   private final InProcessCluster<LibraryMember> cluster;
-  private final Writes writes;
+  private final NumberedWrites writes;
   private final CompilerTime compilers = new CompilerTime();
 
   private Contestant(InProcessCluster<LibraryMember> cluster)
       throws IOException, InterruptedException {
     this.cluster = cluster;
-    this.writes = new Writes(cluster, BYTES);
+    this.writes = new NumberedWrites(cluster, BYTES);
   }
 
   /** Takes turns, then exits the JVM: with code 1 if a write failed or is missing on a member. */

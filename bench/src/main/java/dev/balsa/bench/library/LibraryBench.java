@@ -74,7 +74,7 @@ public final class LibraryBench extends Benchmark {
     for (int round = 1; round <= rounds; round++) {
       Path data = directory.resolve("round-" + round);
       try (var cluster = InProcessCluster.start(members, data, starter(data))) {
-        Writes writes = new Writes(cluster, bytes);
+        NumberedWrites writes = new NumberedWrites(cluster, bytes);
         for (int each : outstanding) {
           progress("round %d of %d: %d outstanding".formatted(round, rounds, each));
           rows.add(measure(writes, round, each));
@@ -89,14 +89,14 @@ public final class LibraryBench extends Benchmark {
 
   private InProcessCluster.Starter<LibraryMember> starter(Path directory) throws IOException {
     if (!tls) {
-      return config -> BalsaMember.start(config, new Security.LoopbackOnly());
+      return config -> BalsaContestant.start(config, new Security.LoopbackOnly());
     }
     TemporaryCertificates certificates =
         TemporaryCertificates.create(directory.resolve("certificates"));
-    return config -> BalsaMember.start(config, certificates.issue(config.id()));
+    return config -> BalsaContestant.start(config, certificates.issue(config.id()));
   }
 
-  private Row measure(Writes writes, int round, int clients)
+  private Row measure(NumberedWrites writes, int round, int clients)
       throws IOException, InterruptedException {
     try (LoadGenerator load = writes.start(clients)) {
       Thread.sleep(ofSeconds(warmUpSeconds));

@@ -51,10 +51,10 @@ public final class PathBench extends Benchmark {
 
   /** Totals over all members. */
   private record Counts(long writes, long messages, long syncs) {
-    static Counts of(List<BalsaMember> members) {
+    static Counts of(List<BalsaContestant> members) {
       return new Counts(
           members.stream().mapToLong(each -> each.node().count(Counter.PROPOSALS)).sum(),
-          members.stream().mapToLong(BalsaMember::messagesSent).sum(),
+          members.stream().mapToLong(BalsaContestant::messagesSent).sum(),
           members.stream().mapToLong(each -> each.node().count(Counter.LOG_WRITES)).sum());
     }
   }
@@ -70,8 +70,10 @@ public final class PathBench extends Benchmark {
     List<Row> rows = new ArrayList<>();
     try (var cluster =
         InProcessCluster.start(
-            members, directory, config -> BalsaMember.start(config, new Security.LoopbackOnly()))) {
-      Writes writes = new Writes(cluster, BYTES);
+            members,
+            directory,
+            config -> BalsaContestant.start(config, new Security.LoopbackOnly()))) {
+      NumberedWrites writes = new NumberedWrites(cluster, BYTES);
       for (int each : outstanding) {
         progress(each + " outstanding");
         try (LoadGenerator load = writes.start(each)) {
@@ -84,7 +86,7 @@ public final class PathBench extends Benchmark {
     return true;
   }
 
-  private Row count(List<BalsaMember> cluster, LoadGenerator load, int clients)
+  private Row count(List<BalsaContestant> cluster, LoadGenerator load, int clients)
       throws IOException, InterruptedException {
     Duration duration = Duration.ofSeconds(seconds);
     Thread.sleep(duration);

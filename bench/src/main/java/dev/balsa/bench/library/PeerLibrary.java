@@ -37,7 +37,7 @@ enum PeerLibrary {
       case BALSA, BALSA_WITHOUT_SNAPSHOTS, BALSA_WITH_TLS ->
           List.of(
               System.getProperty("java.class.path"),
-              BalsaMember.class.getName(),
+              BalsaContestant.class.getName(),
               directory.toString(),
               String.valueOf(this != BALSA_WITHOUT_SNAPSHOTS),
               String.valueOf(this == BALSA_WITH_TLS));

@@ -132,8 +132,8 @@ final class RecipeRunner {
     for (Future<Long> end : ends) {
       nanos = Math.max(nanos, end.get() - before.nanos);
     }
-    for (AutoCloseable thing : open) {
-      thing.close();
+    for (AutoCloseable autoCloseable : open) {
+      autoCloseable.close();
     }
     double operations = (double) each * threads;
     return new Slice(

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 class ComparisonTest {
   private static List<String> compareWith(String baseline) {
     Comparison comparison = new Comparison(baseline);
-    for (Metric metric : List.of(Metric.rate("r").withTarget(3), Metric.cost("c").withTarget(3))) {
+    for (ComparedMetric metric :
+        List.of(ComparedMetric.rate("r").withTarget(3), ComparedMetric.cost("c").withTarget(3))) {
       for (int round = 0; round < 3; round++) {
         comparison.add("PART", metric, baseline, round, List.of(10, 20, 40).get(round));
         comparison.add("PART", metric, "Balsa 2", round, List.of(50, 20, 160).get(round));

@@ -6,7 +6,7 @@ import dev.balsa.internal.backup.Backups;
 import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.backup.LogBackup;
 import dev.balsa.log.directory.DirectoryLayout;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

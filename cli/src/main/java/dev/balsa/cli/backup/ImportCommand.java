@@ -1,7 +1,7 @@
 package dev.balsa.cli.backup;
 
 import dev.balsa.cli.client.ClientTlsArguments;
-import dev.balsa.cli.client.Endpoints;
+import dev.balsa.cli.client.EndpointOptions;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.core.Check;
 import dev.balsa.core.json.JsonWriter;
@@ -11,10 +11,10 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.backup.NewMember;
 import dev.balsa.log.disk.FileChecks;
+import dev.balsa.server.ExitCode;
 import dev.balsa.server.migration.EtcdImport;
 import dev.balsa.server.migration.EtcdMirror;
 import dev.balsa.server.migration.SourceCluster;
-import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -161,7 +161,8 @@ public final class ImportCommand implements Callable<Integer> {
       return EtcdImport.read(file, !skipsDigest, store).finish();
     }
     try (SourceCluster source =
-        new SourceCluster(Endpoints.addresses(endpoints, tls), tls.tls(), user, this::report)) {
+        new SourceCluster(
+            EndpointOptions.addresses(endpoints, tls), tls.tls(), user, this::report)) {
       EtcdImport copy = EtcdMirror.fetch(source, scratch, store);
       return follows
           ? EtcdMirror.follow(source, copy, Duration.ofSeconds(idleSeconds))

@@ -1,11 +1,11 @@
 package dev.balsa.cli.backup;
 
-import dev.balsa.cli.client.Endpoints;
+import dev.balsa.cli.client.EndpointOptions;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.etcd.admin.TakeSnapshotRequest;
 import dev.balsa.etcd.client.AdminRpc;
 import dev.balsa.etcd.client.EtcdClient;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
     })
 public final class SnapshotCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
-  @Mixin private Endpoints endpoints;
+  @Mixin private EndpointOptions endpoints;
 
   @Option(names = "--json", description = "Print the snapshot's last index as JSON.")
   private boolean json;

@@ -1,11 +1,11 @@
 package dev.balsa.cli.backup;
 
-import dev.balsa.cli.client.Endpoints;
+import dev.balsa.cli.client.EndpointOptions;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.log.disk.FileChecks;
+import dev.balsa.server.ExitCode;
 import dev.balsa.server.migration.SnapshotDownload;
 import dev.balsa.server.migration.SourceCluster;
-import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -53,7 +53,7 @@ public final class SnapshotSaveCommand implements Callable<Integer> {
               + "such files.")
   private @Nullable Integer keep;
 
-  @Mixin private Endpoints endpoints;
+  @Mixin private EndpointOptions endpoints;
 
   @Option(names = "--json", description = "Print the result as one JSON object.")
   private boolean json;

@@ -5,7 +5,7 @@ import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.DeleteRangeRequest;
 import dev.balsa.etcd.rpc.DeleteRangeResponse;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
     })
 public final class DelCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
-  @Mixin private Endpoints endpoints;
+  @Mixin private EndpointOptions endpoints;
   @Mixin private KeyArguments keys;
 
   @Option(names = "--json", description = "Print the count and the revision as JSON.")

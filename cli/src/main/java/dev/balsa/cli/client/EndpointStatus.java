@@ -6,7 +6,7 @@ import dev.balsa.etcd.admin.MemberStatusRequest;
 import dev.balsa.etcd.client.AdminRpc;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,7 +25,7 @@ sealed interface EndpointStatus {
   record Failed(InetSocketAddress address, ClientException failure) implements EndpointStatus {}
 
   /** Queries all endpoints concurrently, and returns the results in their order. */
-  static List<EndpointStatus> queryAll(Endpoints endpoints) {
+  static List<EndpointStatus> queryAll(EndpointOptions endpoints) {
     List<CompletableFuture<EndpointStatus>> results = new ArrayList<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (InetSocketAddress address : endpoints.addresses()) {
@@ -35,7 +35,7 @@ sealed interface EndpointStatus {
     return results.stream().map(CompletableFuture::join).toList();
   }
 
-  private static EndpointStatus query(Endpoints endpoints, InetSocketAddress address) {
+  private static EndpointStatus query(EndpointOptions endpoints, InetSocketAddress address) {
     try (EtcdClient client = endpoints.client(List.of(address))) {
       return new Responded(
           address, client.call(AdminRpc.STATUS, MemberStatusRequest.getDefaultInstance()));
@@ -54,7 +54,7 @@ sealed interface EndpointStatus {
     Map<String, String> clusters = new LinkedHashMap<>();
     for (EndpointStatus each : all) {
       if (each instanceof Responded member) {
-        clusters.put(Endpoints.text(member.address()), member.status().getCluster());
+        clusters.put(EndpointOptions.text(member.address()), member.status().getCluster());
         if (member.status().getLeader() != 0) {
           led.add(member);
         }
@@ -64,11 +64,11 @@ sealed interface EndpointStatus {
       throw new Failure(
           ExitCode.UNAVAILABLE,
           clusters.isEmpty()
-              ? Endpoints.NO_RESPONSE
+              ? EndpointOptions.NO_RESPONSE
               : "No member reports a leader. A majority of the members must be running "
                   + "and able to reach each other.");
     }
-    Endpoints.rejectDifferentClusters(clusters);
+    EndpointOptions.rejectDifferentClusters(clusters);
     return led;
   }
 }

@@ -10,7 +10,7 @@ import dev.balsa.etcd.client.AdminRpc;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import dev.balsa.server.transport.AdminJson;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -45,7 +45,7 @@ import picocli.CommandLine.Spec;
     })
 public final class ExplainCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
-  @Mixin private Endpoints endpoints;
+  @Mixin private EndpointOptions endpoints;
 
   @Option(names = "--json", description = "Print one JSON object per member.")
   private boolean json;
@@ -60,7 +60,7 @@ public final class ExplainCommand implements Callable<Integer> {
             client.call(AdminRpc.EXPLAIN, ExplainRequest.getDefaultInstance());
         MemberStatus status =
             client.call(AdminRpc.STATUS, MemberStatusRequest.getDefaultInstance());
-        clusters.put(Endpoints.text(address), status.getCluster());
+        clusters.put(EndpointOptions.text(address), status.getCluster());
         if (json) {
           out.println(AdminJson.write(explanation));
         } else {
@@ -68,24 +68,24 @@ public final class ExplainCommand implements Callable<Integer> {
               "Member "
                   + MemberId.text(explanation.getMember())
                   + ", client address "
-                  + Endpoints.text(address));
+                  + EndpointOptions.text(address));
           explanation.getLinesList().forEach(line -> out.println("  " + line));
         }
       } catch (ClientException silent) {
-        String problem = Endpoints.text(address) + ": " + silent.reason();
+        String problem = EndpointOptions.text(address) + ": " + silent.reason();
         out.println(
             json
                 ? new JsonWriter()
-                    .text("endpoint", Endpoints.text(address))
+                    .text("endpoint", EndpointOptions.text(address))
                     .text("error", problem)
                     .end()
                 : "No response from " + problem);
       }
     }
     if (clusters.isEmpty()) {
-      throw new Failure(ExitCode.UNAVAILABLE, Endpoints.NO_RESPONSE);
+      throw new Failure(ExitCode.UNAVAILABLE, EndpointOptions.NO_RESPONSE);
     }
-    Endpoints.rejectDifferentClusters(clusters);
+    EndpointOptions.rejectDifferentClusters(clusters);
     return ExitCode.DONE.number();
   }
 }

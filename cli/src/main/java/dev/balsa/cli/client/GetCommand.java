@@ -9,7 +9,7 @@ import dev.balsa.etcd.client.Staleness;
 import dev.balsa.etcd.kv.KeyValue;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.RangeResponse;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
     })
 public final class GetCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
-  @Mixin private Endpoints endpoints;
+  @Mixin private EndpointOptions endpoints;
   @Mixin private KeyArguments keys;
 
   @Option(

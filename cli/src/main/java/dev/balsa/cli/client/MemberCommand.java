@@ -2,7 +2,7 @@ package dev.balsa.cli.client;
 
 import com.google.protobuf.Message;
 import dev.balsa.cli.output.Failure;
-import dev.balsa.cli.output.Table;
+import dev.balsa.cli.output.TextTable;
 import dev.balsa.etcd.admin.AddMemberRequest;
 import dev.balsa.etcd.admin.MembersRequest;
 import dev.balsa.etcd.admin.Membership;
@@ -14,7 +14,7 @@ import dev.balsa.etcd.client.AdminRpc;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import dev.balsa.server.transport.AdminJson;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
@@ -56,7 +56,7 @@ public final class MemberCommand {
 
   /** Options shared by all subcommands. */
   static final class Common {
-    @Mixin private Endpoints endpoints;
+    @Mixin private EndpointOptions endpoints;
 
     @Option(names = "--json", description = "Print the members as one JSON object.")
     private boolean json;
@@ -100,7 +100,7 @@ public final class MemberCommand {
         out.println(AdminJson.write(membership));
         return ExitCode.DONE.number();
       }
-      Table table = new Table("MEMBER", "KIND", "ADDRESS", "ETCD-ID");
+      TextTable table = new TextTable("MEMBER", "KIND", "ADDRESS", "ETCD-ID");
       for (Membership.Member member : membership.getMembersList()) {
         String address = member.getAddress();
         table.add(
@@ -119,7 +119,7 @@ public final class MemberCommand {
     private static void remove(Thread shutdownHook) {
       try {
         Runtime.getRuntime().removeShutdownHook(shutdownHook);
-      } catch (IllegalStateException ending) {
+      } catch (IllegalStateException e) {
         // The JVM is shutting down, and the hook prints the message.
       }
     }

@@ -6,7 +6,7 @@ import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.PutRequest;
 import dev.balsa.etcd.rpc.ResponseHeader;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
     })
 public final class PutCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
-  @Mixin private Endpoints endpoints;
+  @Mixin private EndpointOptions endpoints;
 
   @Option(names = "--json", description = "Print the revision of the write as JSON.")
   private boolean json;

@@ -2,12 +2,12 @@ package dev.balsa.cli.client;
 
 import dev.balsa.cli.client.EndpointStatus.Failed;
 import dev.balsa.cli.client.EndpointStatus.Responded;
-import dev.balsa.cli.output.Table;
+import dev.balsa.cli.output.TextTable;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.etcd.admin.MemberStatus;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import dev.balsa.server.transport.AdminJson;
 import java.io.PrintWriter;
 import java.util.List;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
     })
 public final class StatusCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
-  @Mixin private Endpoints endpoints;
+  @Mixin private EndpointOptions endpoints;
 
   @Option(names = "--json", description = "Print one JSON object per member.")
   private boolean json;
@@ -56,9 +56,9 @@ public final class StatusCommand implements Callable<Integer> {
     return ExitCode.DONE.number();
   }
 
-  private static Table table(List<EndpointStatus> all) {
-    Table table =
-        new Table(
+  private static TextTable table(List<EndpointStatus> all) {
+    TextTable table =
+        new TextTable(
             "ENDPOINT",
             "MEMBER",
             "ROLE",
@@ -74,7 +74,7 @@ public final class StatusCommand implements Callable<Integer> {
             "LEVEL",
             "HEARD");
     for (EndpointStatus found : all) {
-      String endpoint = Endpoints.text(found.address());
+      String endpoint = EndpointOptions.text(found.address());
       switch (found) {
         case Failed(_, ClientException failure) -> table.add(endpoint, "-", failure.reason());
         case Responded(_, MemberStatus status) ->
@@ -112,7 +112,7 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private static String json(EndpointStatus found) {
-    JsonWriter object = new JsonWriter().text("endpoint", Endpoints.text(found.address()));
+    JsonWriter object = new JsonWriter().text("endpoint", EndpointOptions.text(found.address()));
     return switch (found) {
       case Failed(_, ClientException failure) -> object.text("error", failure.reason()).end();
       case Responded(_, MemberStatus status) ->

@@ -4,7 +4,7 @@ import dev.balsa.core.json.JsonWriter;
 import dev.balsa.etcd.admin.TransferLeadershipRequest;
 import dev.balsa.etcd.client.AdminRpc;
 import dev.balsa.etcd.client.EtcdClient;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
     })
 public final class TransferCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
-  @Mixin private Endpoints endpoints;
+  @Mixin private EndpointOptions endpoints;
 
   @Option(names = "--json", description = "Print the new leader as JSON.")
   private boolean json;

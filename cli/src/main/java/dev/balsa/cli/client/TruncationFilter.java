@@ -23,9 +23,9 @@ public final class TruncationFilter {
         truncations.add(new Truncation(recordedCount, appended.entry().index()));
       }
       recordedCount++;
-    } else if (item instanceof LogItem.StartMoved moved) {
-      start = moved.start();
-      if (moved.resets()) {
+    } else if (item instanceof LogItem.StartMoved startMoved) {
+      start = startMoved.start();
+      if (startMoved.resets()) {
         truncations.add(new Truncation(recordedCount, 0));
       }
     } else if (item instanceof LogItem.SegmentStart segment) {

@@ -5,7 +5,7 @@ import dev.balsa.cli.client.EndpointStatus.Responded;
 import dev.balsa.cli.output.Confirmation;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.output.Faq;
-import dev.balsa.cli.output.Table;
+import dev.balsa.cli.output.TextTable;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.etcd.admin.UpgradeRequest;
 import dev.balsa.etcd.admin.Versions;
@@ -13,7 +13,7 @@ import dev.balsa.etcd.client.AdminRpc;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import dev.balsa.server.transport.AdminJson;
 import java.io.PrintWriter;
 import java.util.Comparator;
@@ -51,7 +51,7 @@ import picocli.CommandLine.Spec;
     })
 public final class UpgradeCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
-  @Mixin private Endpoints endpoints;
+  @Mixin private EndpointOptions endpoints;
 
   @Option(names = "--dry-run", description = "Check whether the level can be raised, and exit.")
   private boolean dryRun;
@@ -116,8 +116,8 @@ public final class UpgradeCommand implements Callable<Integer> {
         .toList();
   }
 
-  private static Table table(Versions versions) {
-    Table table = new Table("MEMBER", "VERSION", "HIGHEST LEVEL");
+  private static TextTable table(Versions versions) {
+    TextTable table = new TextTable("MEMBER", "VERSION", "HIGHEST LEVEL");
     for (Versions.Member member : versions.getMembersList()) {
       if (isConnected(member)) {
         table.add(MemberId.text(member.getId()), member.getVersion(), member.getHighestLevel());

@@ -1,13 +1,13 @@
 package dev.balsa.cli.files;
 
 import dev.balsa.cli.output.Failure;
-import dev.balsa.cli.output.Table;
+import dev.balsa.cli.output.TextTable;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.log.files.FileList;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -114,7 +114,7 @@ final class LogVerifyCommand implements Callable<Integer> {
         }
       }
       case LogItem.HardStateChanged changed -> {}
-      case LogItem.StartMoved moved -> {}
+      case LogItem.StartMoved startMoved -> {}
       case LogItem.SnapshotFound found -> {
         Segment stand = new Segment(found.file(), 1);
         stand.entries = found.meta().index();
@@ -146,7 +146,7 @@ final class LogVerifyCommand implements Callable<Integer> {
 
   private static void print(
       LogScanner.Verdict verdict, boolean isIntact, List<Segment> segments, PrintWriter out) {
-    Table table = new Table("SEGMENT", "FROM", "ENTRIES", "VERDICT");
+    TextTable table = new TextTable("SEGMENT", "FROM", "ENTRIES", "VERDICT");
     for (Segment segment : segments) {
       table.add(
           segment.file,

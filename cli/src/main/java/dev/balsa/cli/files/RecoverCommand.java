@@ -12,7 +12,7 @@ import dev.balsa.log.directory.DirectoryLayout;
 import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package dev.balsa.cli.output;
 
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.io.Console;
 
 /** Asks the user to confirm an action that cannot be undone. */

@@ -97,7 +97,7 @@ public final class AsyncOutputStream extends OutputStream {
     try {
       console.write(bytes);
       console.flush();
-    } catch (IOException gone) {
+    } catch (IOException e) {
       // The pipe is closed, and there is nowhere else to report the error.
     }
   }

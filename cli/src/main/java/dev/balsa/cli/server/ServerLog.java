@@ -89,7 +89,7 @@ public final class ServerLog extends Handler {
     // Debug output from libraries would expose client tokens and passwords.
     root.setLevel(level.equals(Level.FINE) ? Level.INFO : level);
     BALSA.setLevel(level);
- HTTP2.setLevel(Level.SEVERE);
+    HTTP2.setLevel(Level.SEVERE);
   }
 
   private PrintStream open(Path file) throws IOException {

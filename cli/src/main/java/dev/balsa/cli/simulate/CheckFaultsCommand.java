@@ -8,12 +8,12 @@ import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.MemberCommand;
 import dev.balsa.faults.history.CheckResult;
 import dev.balsa.faults.history.Checkers;
-import dev.balsa.faults.history.History;
+import dev.balsa.faults.history.ClientHistory;
 import dev.balsa.faults.run.Fault;
 import dev.balsa.faults.run.FaultRun;
 import dev.balsa.faults.upgrade.UpgradeRun;
 import dev.balsa.faults.workload.Workload;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -133,7 +133,7 @@ public final class CheckFaultsCommand implements Callable<Integer> {
     MemberCommand command = memberCommand(launcher(), "");
     PrintWriter err = spec.commandLine().getErr();
     Path directory = newDirectory();
-    History history;
+    ClientHistory history;
     try (LocalCluster cluster = LocalCluster.createWithProxies(MEMBERS, command, directory)) {
       history =
           new FaultRun(cluster, seed)
@@ -167,7 +167,7 @@ public final class CheckFaultsCommand implements Callable<Integer> {
           faults.add(step);
           err.println("Step " + faults.size() + ": " + step);
         };
-    History history;
+    ClientHistory history;
     List<CheckResult> results;
     try (UpgradeRun run = new UpgradeRun(older, newer, directory, seed, onStep)) {
       history = run.history();
@@ -184,7 +184,7 @@ public final class CheckFaultsCommand implements Callable<Integer> {
     return directory;
   }
 
-  private int report(List<CheckResult> results, History history, Path directory)
+  private int report(List<CheckResult> results, ClientHistory history, Path directory)
       throws IOException {
     boolean passed = results.stream().allMatch(CheckResult::passed);
     spec.commandLine().getOut().println(json ? json(passed, results) : text(results));

@@ -3,11 +3,11 @@ package dev.balsa.cli.simulate;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.output.Faq;
 import dev.balsa.core.json.JsonWriter;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import dev.balsa.simulator.history.Linearizability;
+import dev.balsa.simulator.history.LinearizabilityResult;
 import dev.balsa.simulator.history.RecordedHistory;
 import dev.balsa.simulator.history.Register;
-import dev.balsa.simulator.history.Verdict;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.CharacterCodingException;
@@ -131,13 +131,13 @@ public final class CheckHistoryCommand implements Callable<Integer> {
     } catch (IOException | IllegalArgumentException e) {
       return new FileResult(file, Outcome.UNREADABLE, 0, String.valueOf(e.getMessage()));
     }
-    Verdict verdict =
+    LinearizabilityResult verdict =
         new Linearizability(Linearizability.STEPS_MAX).check(history.model(), history.operations());
     int count = history.operations().size();
     return switch (verdict) {
-      case Verdict.Linearizable none ->
+      case LinearizabilityResult.Linearizable none ->
           new FileResult(file, Outcome.LINEARIZABLE, count, count + " operations");
-      case Verdict.NotLinearizable no ->
+      case LinearizabilityResult.NotLinearizable no ->
           new FileResult(
               file,
               Outcome.NOT_LINEARIZABLE,
@@ -146,7 +146,7 @@ public final class CheckHistoryCommand implements Callable<Integer> {
                   + "no ordering of the operations explains "
                   + String.valueOf(history.operations().get(no.stuck()))
                       .replace(Register.ABSENT, "nothing"));
-      case Verdict.OutOfSteps out ->
+      case LinearizabilityResult.OutOfSteps out ->
           new FileResult(
               file,
               Outcome.UNDECIDED,

@@ -2,7 +2,7 @@ package dev.balsa.cli.simulate;
 
 import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.output.Faq;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import dev.balsa.simulator.FailedSeed;
 import dev.balsa.simulator.Report;
 import dev.balsa.simulator.Simulation;

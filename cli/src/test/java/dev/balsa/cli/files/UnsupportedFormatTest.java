@@ -19,7 +19,7 @@ import dev.balsa.log.files.FileList;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotHeader;
 import dev.balsa.log.snapshots.SnapshotWriter;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import dev.balsa.testing.Ports;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

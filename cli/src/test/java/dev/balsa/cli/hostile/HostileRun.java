@@ -8,7 +8,7 @@ import dev.balsa.faults.ChildProcess;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.LocalMember;
 import dev.balsa.faults.MemberCommand;
-import dev.balsa.faults.workload.Requests;
+import dev.balsa.faults.workload.TextRequests;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -254,7 +254,8 @@ public final class HostileRun implements AutoCloseable {
       Set<String> lost = new HashSet<>(acknowledged);
       try (EtcdClient client = new EtcdClient(member.clientAddress(), Operator.SETTINGS)) {
         retry(
-            cluster, () -> lost.removeAll(Requests.readAll(client, SecondClient.PREFIX).keySet()));
+            cluster,
+            () -> lost.removeAll(TextRequests.readAll(client, SecondClient.PREFIX).keySet()));
       }
       if (!lost.isEmpty()) {
         incidents.add("member " + member.id() + " lost " + lost.size() + " acknowledged writes");

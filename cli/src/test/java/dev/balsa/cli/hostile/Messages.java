@@ -9,7 +9,7 @@ import dev.balsa.etcd.rpc.PutRequest;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
-import dev.balsa.faults.workload.Requests;
+import dev.balsa.faults.workload.TextRequests;
 import java.util.Base64;
 
 /** Builds the requests of the attacks. */
@@ -17,11 +17,11 @@ final class Messages {
   private Messages() {}
 
   static PutRequest put(String key, int valueBytes) {
-    return Requests.put(key, "v".repeat(valueBytes));
+    return TextRequests.put(key, "v".repeat(valueBytes));
   }
 
   static RangeRequest range(String prefix) {
-    return Requests.prefix(prefix).build();
+    return TextRequests.prefix(prefix).build();
   }
 
   /** Returns a deletion that asks for the deleted pairs. */
@@ -60,7 +60,7 @@ final class Messages {
     for (int i = 0; i < count; i++) {
       txn.addSuccessBuilder()
           .setRequestRange(
-              Requests.prefix(prefix)
+              TextRequests.prefix(prefix)
                   .setSortTarget(RangeRequest.SortTarget.VALUE)
                   .setSortOrder(RangeRequest.SortOrder.DESCEND)
                   .setLimit(1));

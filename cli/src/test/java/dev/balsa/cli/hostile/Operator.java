@@ -21,7 +21,7 @@ import dev.balsa.etcd.rpc.LeaseRevokeRequest;
 import dev.balsa.etcd.rpc.LeaseStatus;
 import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.faults.LocalMember;
-import dev.balsa.faults.workload.Requests;
+import dev.balsa.faults.workload.TextRequests;
 import dev.balsa.server.AgedCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -117,11 +117,11 @@ final class Operator implements AutoCloseable {
               .setAlarm(alarm.getAlarm())
               .build());
     }
-    client.call(Rpc.PUT, Requests.put("writable", "yes"));
+    client.call(Rpc.PUT, TextRequests.put("writable", "yes"));
   }
 
   long revision() {
-    return client.call(Rpc.RANGE, Requests.get("revision")).getHeader().getRevision();
+    return client.call(Rpc.RANGE, TextRequests.get("revision")).getHeader().getRevision();
   }
 
   /** Compacts up to the time of the previous call, which spares watchers that keep up. */
@@ -141,7 +141,7 @@ final class Operator implements AutoCloseable {
 
   private void load(String prefix, int keys, int keysPerTxn, int valueBytes) {
     long stored =
-        client.call(Rpc.RANGE, Requests.prefix(prefix).setCountOnly(true).build()).getCount();
+        client.call(Rpc.RANGE, TextRequests.prefix(prefix).setCountOnly(true).build()).getCount();
     for (long first = stored; first < keys; first += keysPerTxn) {
       TxnRequest.Builder txn = TxnRequest.newBuilder();
       for (long key = first; key < first + keysPerTxn; key++) {

@@ -13,7 +13,7 @@ import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.etcd.session.CloseSessionRequest;
 import dev.balsa.etcd.session.OpenSessionRequest;
 import dev.balsa.faults.LocalMember;
-import dev.balsa.faults.workload.Requests;
+import dev.balsa.faults.workload.TextRequests;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -153,7 +153,7 @@ final class SecondClient implements AutoCloseable {
   }
 
   private void put(String key) {
-    client.call(Rpc.PUT, Requests.put(key, ""));
+    client.call(Rpc.PUT, TextRequests.put(key, ""));
     acknowledged.add(key);
   }
 
@@ -215,7 +215,7 @@ final class SecondClient implements AutoCloseable {
 
   private void connect() throws IOException {
     try (EtcdClient other = new EtcdClient(member.clientAddress(), Operator.SETTINGS)) {
-      other.call(Rpc.RANGE, Requests.get(PREFIX));
+      other.call(Rpc.RANGE, TextRequests.get(PREFIX));
     } catch (ClientException e) {
       // This client has not logged in.
       if (!(attack.has(Trait.AUTHENTICATION) && e.reason().contains("user name is empty"))) {

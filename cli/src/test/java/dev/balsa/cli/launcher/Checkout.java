@@ -83,7 +83,7 @@ final class Checkout {
             "cli/pom.xml",
             "docs/faq.md",
             "engine/core/pom.xml",
-            "etcd/api/pom.xml",
+            "protocol/api/pom.xml",
             "library/balsa/pom.xml",
             "testing/simulator/pom.xml",
             "teaching/lab/pom.xml",

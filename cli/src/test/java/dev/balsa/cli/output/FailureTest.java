@@ -10,7 +10,7 @@ import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.node.DivergedException;
 import dev.balsa.node.Divergence;
 import dev.balsa.node.RequestException;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;

@@ -8,7 +8,7 @@ import dev.balsa.etcd.rpc.PutRequest;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
-import dev.balsa.faults.workload.Requests;
+import dev.balsa.faults.workload.TextRequests;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
@@ -72,7 +72,7 @@ final class Generator {
 
   /** Returns a read of the keys whose hash starts with the given hexadecimal digits. */
   static RangeRequest.Builder prefix(String digits) {
-    return Requests.prefix(PREFIX + digits);
+    return TextRequests.prefix(PREFIX + digits);
   }
 
   private static String hash(int index) {

@@ -5,10 +5,10 @@ import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.TxnRequest;
-import dev.balsa.faults.history.History;
-import dev.balsa.faults.history.History.Write;
-import dev.balsa.faults.history.History.WriteOutcome;
-import dev.balsa.faults.workload.Requests;
+import dev.balsa.faults.history.ClientHistory;
+import dev.balsa.faults.history.ClientHistory.Write;
+import dev.balsa.faults.history.ClientHistory.WriteOutcome;
+import dev.balsa.faults.workload.TextRequests;
 import dev.balsa.faults.workload.Workload;
 import java.time.Duration;
 import java.util.List;
@@ -30,26 +30,27 @@ final class HeavyClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final RandomGenerator random;
-  private final History history;
+  private final ClientHistory history;
   private int valuesWritten;
   private long count;
 
-  HeavyClient(RandomGenerator random, History history) {
+  HeavyClient(RandomGenerator random, ClientHistory history) {
     this.random = random;
     this.history = history;
   }
 
   void largeResponse(EtcdClient member) {
     for (; valuesWritten < VALUES; valuesWritten++) {
-      member.call(Rpc.PUT, Requests.put(VALUES_PREFIX + valuesWritten, "v".repeat(VALUE_LENGTH)));
+      member.call(
+          Rpc.PUT, TextRequests.put(VALUES_PREFIX + valuesWritten, "v".repeat(VALUE_LENGTH)));
     }
-    send(member, "large", Requests.prefix(VALUES_PREFIX), random.nextInt(MAX_LARGE_READS) + 1);
+    send(member, "large", TextRequests.prefix(VALUES_PREFIX), random.nextInt(MAX_LARGE_READS) + 1);
   }
 
   /** Each read sorts all keys of {@link Workload#uniqueWrites}. */
   void slowRequest(EtcdClient member) {
     RangeRequest.Builder read =
-        Requests.prefix(Workload.UNIQUE_PREFIX)
+        TextRequests.prefix(Workload.UNIQUE_PREFIX)
             .setSortTarget(RangeRequest.SortTarget.VALUE)
             .setSortOrder(RangeRequest.SortOrder.DESCEND)
             .setLimit(1);
@@ -60,7 +61,7 @@ final class HeavyClient {
     String value = kind + count++;
     String key = WRITTEN_PREFIX + value;
     TxnRequest.Builder txn = TxnRequest.newBuilder();
-    txn.addSuccessBuilder().setRequestPut(Requests.put(key, value));
+    txn.addSuccessBuilder().setRequestPut(TextRequests.put(key, value));
     for (int i = 0; i < reads; i++) {
       txn.addSuccessBuilder().setRequestRange(read);
     }
@@ -70,7 +71,7 @@ final class HeavyClient {
       history.writes.add(new Write(List.of(key), value, WriteOutcome.ACKNOWLEDGED, revision));
     } catch (ClientException e) {
       // The member may reject these requests for any reason, but must report the right outcome.
-      history.writes.add(new Write(List.of(key), value, Requests.outcome(e), 0));
+      history.writes.add(new Write(List.of(key), value, TextRequests.outcome(e), 0));
     }
   }
 }

@@ -11,7 +11,7 @@ import dev.balsa.etcd.rpc.AlarmType;
 import dev.balsa.etcd.rpc.CompactionRequest;
 import dev.balsa.etcd.rpc.DefragmentRequest;
 import dev.balsa.etcd.rpc.DefragmentResponse;
-import dev.balsa.faults.workload.Requests;
+import dev.balsa.faults.workload.TextRequests;
 
 /** Frees a full store as etcd's documentation describes. Not thread-safe. */
 final class Operator {
@@ -53,6 +53,6 @@ final class Operator {
               .setAlarm(alarm.getAlarm())
               .build());
     }
-    member.call(Rpc.PUT, Requests.put("recovered", Long.toString(revision)));
+    member.call(Rpc.PUT, TextRequests.put("recovered", Long.toString(revision)));
   }
 }

@@ -12,9 +12,9 @@ import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.LocalMember;
 import dev.balsa.faults.history.CheckResult;
 import dev.balsa.faults.history.Checkers;
-import dev.balsa.faults.history.History;
+import dev.balsa.faults.history.ClientHistory;
 import dev.balsa.faults.workload.ClientThreads;
-import dev.balsa.faults.workload.Requests;
+import dev.balsa.faults.workload.TextRequests;
 import dev.balsa.faults.workload.Workload;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -199,7 +199,7 @@ public final class RandomWorkload implements Workload {
    *
    * @throws IOException if a member does not restart, or its keys cannot be read
    */
-  public List<CheckResult> restartAndCheck(LocalCluster cluster, History history)
+  public List<CheckResult> restartAndCheck(LocalCluster cluster, ClientHistory history)
       throws IOException, InterruptedException {
     cluster.requireAlive();
     cluster.kill(cluster.ids().stream().mapToLong(id -> id).toArray());
@@ -220,8 +220,9 @@ public final class RandomWorkload implements Workload {
   }
 
   private static CheckResult writes(
-      String name, History history, EtcdClient member, String prefix) {
-    CheckResult result = Checkers.uniqueWrites(history, prefix, Requests.readAll(member, prefix));
+      String name, ClientHistory history, EtcdClient member, String prefix) {
+    CheckResult result =
+        Checkers.uniqueWrites(history, prefix, TextRequests.readAll(member, prefix));
     return new CheckResult(name, result.checked(), result.unit(), result.violations());
   }
 

@@ -4,8 +4,8 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.cli.output.Faq;
+import dev.balsa.server.ExitCode;
 import dev.balsa.server.limits.Limit;
-import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.Sources;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import dev.balsa.etcd.client.Rpc;
 import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.MemberCommand;
-import dev.balsa.faults.workload.Requests;
+import dev.balsa.faults.workload.TextRequests;
 import dev.balsa.testing.SystemTest;
 import dev.balsa.testing.TestConfiguration;
 import java.nio.file.Path;
@@ -30,7 +30,8 @@ class PartitionTest {
       long leader = cluster.awaitLeader();
 
       cluster.isolate(leader);
-      assertThatThrownBy(() -> cluster.client(leader).call(Rpc.PUT, Requests.put("key", "value")))
+      assertThatThrownBy(
+              () -> cluster.client(leader).call(Rpc.PUT, TextRequests.put("key", "value")))
           .isInstanceOf(ClientException.class);
       cluster.await("no member leads", () -> cluster.leader().isEmpty());
 

@@ -102,9 +102,10 @@ public final class Raft implements ConsensusCore {
       case Event.DiskFull full -> state.diskFilled(full.spareBytes());
       case Event.DiskHasRoom room -> state.diskHasSpace();
       case Event.Stalled stalled -> state.setStalled(stalled.isStalled());
-      case Event.SnapshotTaken taken ->
+      case Event.SnapshotTaken snapshotTaken ->
           state.snapshotTaken(
-              taken.meta(), Math.min(taken.discardIndex(), role.neededIndex(taken)));
+              snapshotTaken.meta(),
+              Math.min(snapshotTaken.discardIndex(), role.neededIndex(snapshotTaken)));
       case Event.SnapshotReceived received -> {
         if (received.meta().term() > state.term()) {
           // An entry from a term proves that the term has started.

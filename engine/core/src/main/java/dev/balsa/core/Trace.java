@@ -19,8 +19,11 @@ public final class Trace {
   /** Formats an event as one line. */
   public static String line(Event event) {
     return switch (event) {
-      case Event.SnapshotTaken taken ->
-          "snapshot-taken " + meta(taken.meta()) + " discard=" + taken.discardIndex();
+      case Event.SnapshotTaken snapshotTaken ->
+          "snapshot-taken "
+              + meta(snapshotTaken.meta())
+              + " discard="
+              + snapshotTaken.discardIndex();
       case Event.SnapshotReceived received -> "snapshot-received " + meta(received.meta());
       case Event.SnapshotSent sent ->
           "snapshot-sent to="

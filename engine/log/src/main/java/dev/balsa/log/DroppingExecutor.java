@@ -106,7 +106,7 @@ public final class DroppingExecutor {
   private synchronized @Nullable Entry next() {
     try {
       await(() -> !waiting.isEmpty() || dropped > 0, IDLE_MILLIS);
-    } catch (InterruptedException ended) {
+    } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
     Entry next = waiting.poll();

@@ -1,6 +1,6 @@
 package dev.balsa.net;
 
-import dev.balsa.node.timing.DurationHistogram;
+import dev.balsa.node.DurationHistogram;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;

@@ -10,8 +10,8 @@ import dev.balsa.net.tls.Certificates;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.limits.Connections;
+import dev.balsa.server.limits.DescriptorLimit;
 import dev.balsa.server.limits.Limit;
-import dev.balsa.server.limits.OpenFiles;
 import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.memory.MemoryMonitor;
 import dev.balsa.server.rpc.RequestFields;
@@ -219,7 +219,7 @@ public final class ApiServer implements AutoCloseable {
   private Connections connections() {
     int wanted = settings.connectionsMax();
     long byMemory = HttpPort.connectionsMax(settings.memoryBytes());
-    long byFiles = OpenFiles.forClients(OpenFiles.free());
+    long byFiles = DescriptorLimit.forClients(DescriptorLimit.free());
     int max = (int) Math.min(wanted == 0 ? Integer.MAX_VALUE : wanted, Math.min(byMemory, byFiles));
     if (max < wanted || (wanted == 0 && byFiles < Math.min(byMemory, CONNECTIONS_EXPECTED))) {
       LOG.log(
@@ -289,7 +289,8 @@ public final class ApiServer implements AutoCloseable {
   public <A extends SocketAddress> A listenForMetrics(A address, Security security) {
     security.check(address, "health checks");
     int limit =
-        OpenFiles.atMost(METRICS_CONNECTIONS_MAX, OpenFiles.free(), OpenFiles.OTHERS_DIVISOR);
+        DescriptorLimit.atMost(
+            METRICS_CONNECTIONS_MAX, DescriptorLimit.free(), DescriptorLimit.OTHERS_DIVISOR);
     Connections connections =
         new Connections(limit, Long.MAX_VALUE, clientLimits.tracker(), System::nanoTime);
     ServerSettings small = settings.withBodyBytesMax(METRICS_BODY_BYTES_MAX);

@@ -1,11 +1,11 @@
 package dev.balsa.server;
 
 import dev.balsa.core.json.JsonWriter;
+import dev.balsa.server.admin.HealthService;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.Reply;
-import dev.balsa.server.health.HealthService;
-import dev.balsa.server.limits.OpenFiles;
+import dev.balsa.server.limits.DescriptorLimit;
 import dev.balsa.server.rpc.CallGate;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RpcMethod;
@@ -79,7 +79,8 @@ final class Router implements Routes {
         exchange -> services.encoders.run(exchange, () -> services.metrics().metrics(exchange)));
     if (scope.compareTo(Scope.PROBES) >= 0) {
       addProbe("/version", GET, HealthService::version);
-      String variables = new JsonWriter().number("file_descriptor_limit", OpenFiles.max()).end();
+      String variables =
+          new JsonWriter().number("file_descriptor_limit", DescriptorLimit.max()).end();
       pages.put("/debug/vars", new Page(GET, false, each -> each.respond(Reply.ok(variables))));
     }
     // The method table applies the gates to these calls, as it does for gRPC.

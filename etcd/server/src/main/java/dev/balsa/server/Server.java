@@ -13,11 +13,10 @@ import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.ServerConfig.Listener;
 import dev.balsa.server.ServerConfig.Serves;
 import dev.balsa.server.cluster.MemberUrl;
+import dev.balsa.server.events.CommandText;
 import dev.balsa.server.events.EventHub;
-import dev.balsa.server.limits.OpenFiles;
-import dev.balsa.server.process.MemberStoppedException;
+import dev.balsa.server.limits.DescriptorLimit;
 import dev.balsa.server.rpc.ServedMember;
-import dev.balsa.server.text.CommandText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
@@ -109,7 +108,7 @@ public final class Server implements AutoCloseable {
     EventHub events = new EventHub(config.member(), CommandText::summary);
     EmbeddedMember member =
         cluster
-            .settings(settings.withNet(OpenFiles.fit(settings.net(), OpenFiles.free())))
+            .settings(settings.withNet(DescriptorLimit.fit(settings.net(), DescriptorLimit.free())))
             .observer(events)
             .start(config.member());
     ApiServer ports = null;

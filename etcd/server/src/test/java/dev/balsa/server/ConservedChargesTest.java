@@ -27,7 +27,7 @@ import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TlsSockets;
 import dev.balsa.node.sessions.SessionResult;
 import dev.balsa.server.kv.ManualTables;
-import dev.balsa.server.limits.OpenFiles;
+import dev.balsa.server.limits.DescriptorLimit;
 import dev.balsa.server.rpc.Protos;
 import dev.balsa.server.transport.GatewayPaths;
 import dev.balsa.testing.Await;
@@ -280,10 +280,10 @@ class ConservedChargesTest {
         }
       }
       holdsNothing();
-      descriptors = round == 0 ? OpenFiles.open() : descriptors;
+      descriptors = round == 0 ? DescriptorLimit.open() : descriptors;
     }
     long afterOne = descriptors;
-    Await.until("no descriptor has leaked", () -> OpenFiles.open() <= afterOne);
+    Await.until("no descriptor has leaked", () -> DescriptorLimit.open() <= afterOne);
   }
 
   /** The budget does not cover a call that has ended, so nothing may refer to it. */
@@ -316,7 +316,7 @@ class ConservedChargesTest {
     long bytes = usage("memory");
     long sessions = usage("sessions");
     long sessionBytes = usage("session_bytes");
-    long descriptors = OpenFiles.open();
+    long descriptors = DescriptorLimit.open();
     assertThat(bytes).as("the connection is open").isGreaterThan(baseBytes);
 
     for (int i = 0; i < rounds; i++) {
@@ -324,7 +324,7 @@ class ConservedChargesTest {
     }
     Await.until("the charge is " + bytes + " bytes again", () -> usage("memory") == bytes);
     Await.until("no file is pinned", tables.pins::isEmpty);
-    Await.until("no descriptor has leaked", () -> OpenFiles.open() <= descriptors);
+    Await.until("no descriptor has leaked", () -> DescriptorLimit.open() <= descriptors);
     assertThat(usage("sessions")).isEqualTo(sessions);
     assertThat(usage("session_bytes"))
         .as("the last result, whose revision may take one more byte")

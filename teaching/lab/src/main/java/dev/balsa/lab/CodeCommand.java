@@ -8,7 +8,7 @@ import dev.balsa.lab.code.Stage;
 import dev.balsa.lab.code.StageResult;
 import dev.balsa.lab.page.BuiltPage;
 import dev.balsa.lab.submission.ArchiveFiles;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

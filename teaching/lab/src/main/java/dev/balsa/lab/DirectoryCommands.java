@@ -6,7 +6,7 @@ import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.ProcessRecord;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.script.Directory;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

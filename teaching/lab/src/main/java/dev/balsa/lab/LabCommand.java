@@ -10,16 +10,16 @@ import dev.balsa.lab.process.BusyException;
 import dev.balsa.lab.process.LabNodes;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.screen.Terminal;
-import dev.balsa.lab.screen.Watch;
+import dev.balsa.lab.screen.WatchScreen;
 import dev.balsa.lab.script.AutoRun;
 import dev.balsa.lab.script.Directory;
 import dev.balsa.lab.script.LabCluster;
-import dev.balsa.lab.script.Repair;
+import dev.balsa.lab.script.LogRepairDemo;
 import dev.balsa.lab.script.Report;
 import dev.balsa.lab.script.RunPlan;
 import dev.balsa.lab.submission.Inspection;
 import dev.balsa.lab.submission.Student;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -164,7 +164,7 @@ public final class LabCommand implements Callable<Integer> {
           settings.write(plan.directory());
           try (LabCluster labCluster =
               LabCluster.create(plan, plan.layout("", settings.size()), List.of())) {
-            Watch.run(labCluster);
+            WatchScreen.run(labCluster);
           }
           return true;
         });
@@ -191,7 +191,7 @@ public final class LabCommand implements Callable<Integer> {
         rebuildOptions.plan(PAUSE_AUTO),
         SIZE,
         true,
-        (plan, report) -> Repair.run(plan, report, stepSeconds));
+        (plan, report) -> LogRepairDemo.run(plan, report, stepSeconds));
   }
 
   /**

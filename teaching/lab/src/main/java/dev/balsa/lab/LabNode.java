@@ -12,12 +12,12 @@ import dev.balsa.lab.process.PortOwner;
 import dev.balsa.lab.process.ProcessRecord;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.transcript.Assignment;
+import dev.balsa.server.ExitCode;
+import dev.balsa.server.MemberStoppedException;
 import dev.balsa.server.Server;
 import dev.balsa.server.ServerConfig;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServiceSettings;
-import dev.balsa.server.process.ExitCode;
-import dev.balsa.server.process.MemberStoppedException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -285,7 +285,7 @@ public final class LabNode implements Server.Lifecycle {
           System.err.println("unknown command on stdin: " + line);
         }
       }
-    } catch (IOException gone) {
+    } catch (IOException e) {
       System.err.println("Node " + node + " lost the connection to its parent process.");
     }
     System.exit(ExitCode.DONE.number());

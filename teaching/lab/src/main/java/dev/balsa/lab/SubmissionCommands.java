@@ -22,7 +22,7 @@ import dev.balsa.lab.submission.Inspection;
 import dev.balsa.lab.submission.Quiz;
 import dev.balsa.lab.submission.Step;
 import dev.balsa.lab.submission.Student;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

@@ -10,7 +10,7 @@ import dev.balsa.lab.process.LabNodes;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.screen.Terminal;
 import dev.balsa.lab.script.MachineFacts;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

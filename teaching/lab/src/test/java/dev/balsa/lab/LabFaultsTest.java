@@ -8,14 +8,14 @@ import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.history.CheckResult;
 import dev.balsa.faults.history.Checkers;
-import dev.balsa.faults.history.History;
+import dev.balsa.faults.history.ClientHistory;
 import dev.balsa.faults.run.Fault;
 import dev.balsa.faults.run.FaultRun;
-import dev.balsa.faults.workload.Requests;
+import dev.balsa.faults.workload.TextRequests;
 import dev.balsa.faults.workload.Workload;
 import dev.balsa.lab.check.Criterion;
-import dev.balsa.lab.check.FileFormats;
-import dev.balsa.lab.check.Leadership;
+import dev.balsa.lab.check.FileFormatChecks;
+import dev.balsa.lab.check.LeadershipChecks;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.check.Outcome;
@@ -62,7 +62,7 @@ class LabFaultsTest {
         cluster("--no-demo", "--snapshot-every=16KiB", "--snapshot-kept=4KiB")) {
       cluster.startAll();
       cluster.awaitLeader();
-      History history;
+      ClientHistory history;
       try (MirrorReader reader = new MirrorReader(layout)) {
         history =
             new FaultRun(cluster, Seeds.FIRST)
@@ -79,7 +79,7 @@ class LabFaultsTest {
       cluster.await(
           "the keys are read back",
           () -> {
-            present.putAll(Requests.readAll(cluster.client(1), Workload.UNIQUE_PREFIX));
+            present.putAll(TextRequests.readAll(cluster.client(1), Workload.UNIQUE_PREFIX));
             return true;
           });
       assertThat(
@@ -123,10 +123,10 @@ class LabFaultsTest {
       List<NodeFiles> files = NodeFiles.read(layout, layout.nodes());
       assertThat(
               List.<Criterion>of(
-                  new FileFormats.PythonStyle(files),
-                  new FileFormats.Storage(files, Map.of()),
-                  new FileFormats.StateIsFold(files),
-                  new Leadership.LossOnce(files)))
+                  new FileFormatChecks.PythonStyle(files),
+                  new FileFormatChecks.Storage(files, Map.of()),
+                  new FileFormatChecks.StateIsFold(files),
+                  new LeadershipChecks.LossOnce(files)))
           .map(Criterion::evaluate)
           .allMatch(Outcome::passed);
 
@@ -161,7 +161,7 @@ class LabFaultsTest {
         () ->
             cluster
                 .client(leader % 3 + 1)
-                .call(Rpc.PUT, Requests.put("stopped", "node " + leader))
+                .call(Rpc.PUT, TextRequests.put("stopped", "node " + leader))
                 .hasHeader());
     return Duration.ofNanos(System.nanoTime() - start);
   }

@@ -6,12 +6,12 @@ import dev.balsa.etcd.client.Rpc;
 import dev.balsa.faults.ChildProcess;
 import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
-import dev.balsa.faults.workload.Requests;
+import dev.balsa.faults.workload.TextRequests;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.LabNodes;
 import dev.balsa.lab.process.ProcessRegistry;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
@@ -96,7 +96,7 @@ class LabNodeTest {
       Await.until(
           "the second value",
           () -> NodeFiles.read(layout, 1).stateFields().equals(Map.of("V", "b")));
-      assertThat(Requests.value(cluster.client(1).call(Rpc.RANGE, Requests.get("V"))))
+      assertThat(TextRequests.value(cluster.client(1).call(Rpc.RANGE, TextRequests.get("V"))))
           .contains("b");
       again.interrupt();
       assertThat(again.awaitExit(TIMEOUT_MILLIS)).isEqualTo(ExitCode.INTERRUPTED.number());

@@ -1,6 +1,6 @@
 package dev.balsa.lab;
 
-import dev.balsa.lab.check.FileFormats;
+import dev.balsa.lab.check.FileFormatChecks;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.Outcome;
 import dev.balsa.lab.mirror.Layout;
@@ -49,7 +49,7 @@ final class MirrorReader implements AutoCloseable {
   private void read(long node) {
     Outcome outcome;
     try {
-      outcome = new FileFormats.Parse(List.of(NodeFiles.read(layout, node))).evaluate();
+      outcome = new FileFormatChecks.Parse(List.of(NodeFiles.read(layout, node))).evaluate();
     } catch (IOException unreadable) {
       outcome = Outcome.fail("readable files at node " + node, unreadable);
     }

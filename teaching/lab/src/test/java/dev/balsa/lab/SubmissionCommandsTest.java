@@ -10,7 +10,7 @@ import dev.balsa.lab.submission.LabFixtures;
 import dev.balsa.lab.submission.SimulatedRun;
 import dev.balsa.lab.submission.Student;
 import dev.balsa.lab.transcript.Assignment;
-import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.ExitCode;
 import dev.balsa.testing.BrowserTest;
 import dev.balsa.testing.Prerequisites;
 import java.io.IOException;

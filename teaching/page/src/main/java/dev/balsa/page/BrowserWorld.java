@@ -213,10 +213,10 @@ public final class BrowserWorld {
   }
 
   private static EventLines lines() {
-    EventLines begun = lines;
-    if (begun == null) {
+    EventLines eventLines = lines;
+    if (eventLines == null) {
       throw new IllegalStateException("call begin first");
     }
-    return begun;
+    return eventLines;
   }
 }

@@ -88,7 +88,7 @@ final class Digest {
       case WorldEvent.DiskHung hung -> add(9, hung.member(), hung.untilNanos());
       case WorldEvent.LinkCut cut -> add(10, cut.from(), cut.to());
       case WorldEvent.LinksHealed ignored -> add(11);
-      case WorldEvent.LinkRestored mended -> add(12, mended.from(), mended.to());
+      case WorldEvent.LinkRestored linkRestored -> add(12, linkRestored.from(), linkRestored.to());
       case WorldEvent.SnapshotSent sent -> {
         add(14, sent.from(), sent.to());
         add(15, sent.index(), sent.arrivesNanos());
@@ -116,7 +116,8 @@ final class Digest {
         add(24, read.to(), read.fromIndex());
         read.entries().forEach(this::add);
       }
-      case Event.SnapshotTaken taken -> add(25, taken.meta().index(), taken.discardIndex());
+      case Event.SnapshotTaken snapshotTaken ->
+          add(25, snapshotTaken.meta().index(), snapshotTaken.discardIndex());
       case Event.SnapshotReceived received ->
           add(26, received.meta().index(), received.meta().term());
       case Event.SnapshotSent sent -> add(sent.arrived() ? 27 : 28, sent.to(), sent.index());

@@ -144,8 +144,10 @@ public final class EventLines {
           end(out, line("disk-hung", hung.member()).number("until", hung.untilNanos()));
       case WorldEvent.LinkCut cut ->
           end(out, line("cut").number("from", cut.from()).number("to", cut.to()));
-      case WorldEvent.LinkRestored mended ->
-          end(out, line("mended").number("from", mended.from()).number("to", mended.to()));
+      case WorldEvent.LinkRestored linkRestored ->
+          end(
+              out,
+              line("mended").number("from", linkRestored.from()).number("to", linkRestored.to()));
       case WorldEvent.LinksHealed ignored -> end(out, line("healed"));
     }
   }
@@ -184,15 +186,15 @@ public final class EventLines {
    */
   private static boolean isShown(Effect effect) {
     return switch (effect) {
-      case Effect.Persist shown -> true;
-      case Effect.RoleChanged shown -> true;
-      case Effect.Commit shown -> true;
-      case Effect.Proposed shown -> true;
-      case Effect.Rejected shown -> true;
-      case Effect.ReadReady shown -> true;
-      case Effect.ConfigurationChanged shown -> true;
-      case Effect.Transferred shown -> true;
-      case Effect.Noted shown -> true;
+      case Effect.Persist persist -> true;
+      case Effect.RoleChanged roleChanged -> true;
+      case Effect.Commit commit -> true;
+      case Effect.Proposed proposed -> true;
+      case Effect.Rejected rejected -> true;
+      case Effect.ReadReady readReady -> true;
+      case Effect.ConfigurationChanged configurationChanged -> true;
+      case Effect.Transferred transferred -> true;
+      case Effect.Noted noted -> true;
       default -> false;
     };
   }

@@ -117,7 +117,7 @@ public sealed interface WorldEvent {
       case Resumed resumed -> resumed.member() + " resumed";
       case DiskHung hung -> hung.member() + " disk hangs until=" + hung.untilNanos();
       case LinkCut cut -> "cut " + cut.from() + "->" + cut.to();
-      case LinkRestored mended -> "mended " + mended.from() + "->" + mended.to();
+      case LinkRestored linkRestored -> "mended " + linkRestored.from() + "->" + linkRestored.to();
       case LinksHealed healed -> "healed";
     };
   }

@@ -46,7 +46,7 @@ final class ConventionsTest {
             + "|DoctorCommand|TrainingRun|CheckFaultsCommand"
             + "|PageCommand|CertCommand|SelfSignedCa|TlsFlags";
     classes()
-        .that(in("engine", "library", "etcd", "cli"))
+        .that(in("engine", "protocol", "library", "etcd", "cli"))
         .and()
         .haveNameNotMatching(".*\\.(" + withCrashPoints + "|" + notDurable + ")(\\$.*)?")
         .should(
@@ -64,7 +64,7 @@ final class ConventionsTest {
     // These look for programs, recordings and histories. AuditFile opens its file in either case.
     String withoutData = "(Doctor|Page|CheckFaults|CheckHistory)Command|AuditFile";
     classes()
-        .that(in("engine", "library", "etcd", "cli"))
+        .that(in("engine", "protocol", "library", "etcd", "cli"))
         .and()
         .haveNameNotMatching(".*\\.(" + withoutData + ")(\\$.*)?")
         .should(
@@ -81,7 +81,7 @@ final class ConventionsTest {
   @Test
   void membersEncodeCommandsAtAnExplicitLevel() {
     noClasses()
-        .that(in("engine", "library", "etcd", "testing/testkit"))
+        .that(in("engine", "protocol", "library", "etcd", "testing/testkit"))
         .and()
         .doNotHaveFullyQualifiedName("dev.balsa.kv.Commands")
         .should()

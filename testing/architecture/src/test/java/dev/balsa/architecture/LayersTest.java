@@ -16,8 +16,8 @@ final class LayersTest {
   private static final List<String> LAYERS =
       List.of(
           "engine",
-          "etcd/api",
-          "etcd/client",
+          "protocol/api",
+          "protocol/client",
           "library",
           "etcd/server",
           "testing",
@@ -40,7 +40,7 @@ final class LayersTest {
             resideInAnyPackage("dev.balsa.etcd..", "io.grpc..", "com.google.protobuf.."))
         .check(MAIN);
     noClasses()
-        .that(in("etcd", "testing", "teaching", "cli"))
+        .that(in("protocol", "etcd", "testing", "teaching", "cli"))
         .should()
         .dependOnClassesThat(in("library/client"))
         .check(MAIN);
@@ -54,7 +54,7 @@ final class LayersTest {
           .that(in(LAYERS.get(i)))
           .should()
           .dependOnClassesThat(in(later))
-          .allowEmptyShould(LAYERS.get(i).equals("etcd/api")) // generated, and not imported
+          .allowEmptyShould(LAYERS.get(i).equals("protocol/api")) // generated, and not imported
           .check(MAIN);
     }
   }

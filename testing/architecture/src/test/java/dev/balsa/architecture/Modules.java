@@ -56,7 +56,7 @@ final class Modules {
     ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
     List<Path> directories =
         ALL.stream()
-            .filter(module -> !module.equals("etcd/api")) // generated
+            .filter(module -> !module.equals("protocol/api")) // generated
             .filter(module -> !module.equals("testing/architecture")) // has deliberate violations
             .map(module -> Sources.root().resolve(module).resolve("target").resolve(output))
             .filter(Files::isDirectory)

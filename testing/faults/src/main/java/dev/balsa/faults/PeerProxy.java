@@ -53,7 +53,7 @@ final class PeerProxy implements AutoCloseable {
       long peer = sender(in);
       Thread.startVirtualThread(() -> pass(back, dialer, member, peer));
       pass(in, target, peer, member);
-    } catch (IOException gone) {
+    } catch (IOException e) {
       // The dialer sees a closed connection, as it would without a proxy.
     }
   }
@@ -78,7 +78,7 @@ final class PeerProxy implements AutoCloseable {
           Thread.sleep(20);
         }
       }
-    } catch (IOException | InterruptedException gone) {
+    } catch (IOException | InterruptedException e) {
       // Closing this socket stops the other direction, too.
     }
   }

@@ -6,7 +6,7 @@ import static java.util.concurrent.Executors.callable;
 
 import dev.balsa.node.RequestLifecycle;
 import dev.balsa.node.turns.Quota;
-import dev.balsa.server.writes.WriteWindow;
+import dev.balsa.server.rpc.WriteWindow;
 import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
 import java.util.List;

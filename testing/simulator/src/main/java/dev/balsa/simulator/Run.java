@@ -9,11 +9,11 @@ import dev.balsa.simulator.faults.MemberChanges;
 import dev.balsa.simulator.faults.Nemesis;
 import dev.balsa.simulator.faults.Transfers;
 import dev.balsa.simulator.history.Linearizability;
+import dev.balsa.simulator.history.LinearizabilityResult;
 import dev.balsa.simulator.history.Register;
-import dev.balsa.simulator.history.Verdict;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
-import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.plan.Plan;
 import dev.balsa.simulator.store.StoreClients;
@@ -65,7 +65,7 @@ public final class Run {
   public Outcome run() {
     InvariantViolation broken;
     try {
-      world.machines().forEach(Machine::start);
+      world.machines().forEach(SimMachine::start);
       clients.begin();
       storeClients.begin();
       staleReads.begin();
@@ -79,7 +79,7 @@ public final class Run {
       checkLiveness();
       transfers.check();
       changes.check();
-      world.machines().forEach(Machine::examine);
+      world.machines().forEach(SimMachine::examine);
       checkHistory();
       broken = world.violation();
     } catch (InvariantViolation found) {
@@ -106,20 +106,21 @@ public final class Run {
   private void checkHistory() {
     clients.end();
     Linearizability checker = new Linearizability(STEPS_MAX);
-    if (checker.check(Register.EMPTY, clients.refinedHistory()) instanceof Verdict.Linearizable) {
+    if (checker.check(Register.EMPTY, clients.refinedHistory())
+        instanceof LinearizabilityResult.Linearizable) {
       return;
     }
-    Verdict verdict = checker.check(Register.EMPTY, clients.history());
+    LinearizabilityResult verdict = checker.check(Register.EMPTY, clients.history());
     switch (verdict) {
-      case Verdict.Linearizable none -> {}
-      case Verdict.NotLinearizable no ->
+      case LinearizabilityResult.Linearizable none -> {}
+      case LinearizabilityResult.NotLinearizable no ->
           throw new InvariantViolation(
               "client operations are linearizable",
               no.key()
                   + " has no valid order; the search is stuck at "
                   + String.valueOf(clients.history().get(no.stuck()))
                       .replace(Register.ABSENT, "nothing"));
-      case Verdict.OutOfSteps out ->
+      case LinearizabilityResult.OutOfSteps out ->
           throw new InvariantViolation(
               "the linearizability check completes",
               out.key() + " reached the limit of " + out.steps() + " steps");
@@ -150,27 +151,27 @@ public final class Run {
     }
 
     @Override
-    public void truncating(Machine machine) {
+    public void truncating(SimMachine machine) {
       nemesis.logTruncated(machine);
     }
 
     @Override
-    public void syncingSnapshot(Machine machine) {
+    public void syncingSnapshot(SimMachine machine) {
       nemesis.snapshotWritten(machine);
     }
 
     @Override
-    public void committedUnsynced(Machine machine) {
+    public void committedUnsynced(SimMachine machine) {
       nemesis.committedUnsynced(machine);
     }
 
     @Override
-    public void diskFull(Machine machine) {
+    public void diskFull(SimMachine machine) {
       nemesis.diskFull(machine);
     }
 
     @Override
-    public boolean hasOpenRequests(Machine machine) {
+    public boolean hasOpenRequests(SimMachine machine) {
       return clients.openAt(List.of(machine)) > 0;
     }
   }

@@ -5,7 +5,7 @@ import dev.balsa.log.snapshots.SnapshotHeader;
 import dev.balsa.simulator.disk.Inode;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
-import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.plan.TablePlan;
 import dev.balsa.simulator.store.TableClients;
@@ -26,9 +26,9 @@ final class SettledFiles {
   private SettledFiles() {}
 
   /** Runs the cluster until no member wastes disk space, and compares their states to the model. */
-  static void check(World world, List<Machine> members) {
+  static void check(World world, List<SimMachine> members) {
     long deadline = world.nowNanos() + QUIET_NANOS_MAX;
-    for (Machine machine : members) {
+    for (SimMachine machine : members) {
       for (String waste = waste(world, machine); waste != null; waste = waste(world, machine)) {
         if (world.nowNanos() >= deadline) {
           throw new InvariantViolation(
@@ -45,7 +45,7 @@ final class SettledFiles {
   }
 
   /** The files of an interrupted transfer remain until the member has a snapshot that is as new. */
-  private static boolean mayResumeTransfer(Machine machine) {
+  private static boolean mayResumeTransfer(SimMachine machine) {
     Inode list = machine.disk().files().get("incoming.files");
     if (list == null) {
       return false;
@@ -56,7 +56,7 @@ final class SettledFiles {
         .noneMatch(name -> SnapshotHeader.isSnapshot(name) && name.compareTo(oldestSufficient) > 0);
   }
 
-  private static @Nullable String waste(World world, Machine machine) {
+  private static @Nullable String waste(World world, SimMachine machine) {
     List<ListedFile> listed = machine.stateFiles().durableList();
     List<String> names = listed.stream().map(ListedFile::fileName).toList();
     for (String name : machine.disk().list()) {

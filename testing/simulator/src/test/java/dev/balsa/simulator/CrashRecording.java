@@ -5,9 +5,9 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.HardState;
 import dev.balsa.log.LogSettings;
 import dev.balsa.simulator.disk.DiskStep;
-import dev.balsa.simulator.invariants.Member;
+import dev.balsa.simulator.invariants.MemberObservation;
 import dev.balsa.simulator.invariants.ObservedLog;
-import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ final class CrashRecording {
     private final List<Entry> certain = new ArrayList<>();
     private final List<Effect.Persist> inFlight;
 
-    private Allowed(Member member) {
+    private Allowed(MemberObservation member) {
       certainState = member.durableState();
       ObservedLog log = member.durable();
       for (long index = 1; index <= log.lastIndex(); index++) {
@@ -84,18 +84,18 @@ final class CrashRecording {
   /** A crash point; the step is null at the end of the recording. */
   record Moment(@Nullable DiskStep step, Allowed allowed) {}
 
-  private final Member member;
+  private final MemberObservation member;
   private final LogSettings settings;
   private final List<Moment> moments = new ArrayList<>();
 
-  private CrashRecording(Member member, LogSettings settings) {
+  private CrashRecording(MemberObservation member, LogSettings settings) {
     this.member = member;
     this.settings = settings;
   }
 
   /** Starts recording a member that has not started yet. */
   static CrashRecording of(World world, long member) {
-    Machine machine = world.machine(member);
+    SimMachine machine = world.machine(member);
     CrashRecording recording =
         new CrashRecording(world.checker().cluster().member(member), machine.logSettings());
     machine.disk().listen(recording::hear);

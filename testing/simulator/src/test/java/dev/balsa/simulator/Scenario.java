@@ -16,7 +16,7 @@ import dev.balsa.simulator.disk.CorruptionKind;
 import dev.balsa.simulator.disk.SimClock;
 import dev.balsa.simulator.disk.SimDisk;
 import dev.balsa.simulator.machine.Incarnation;
-import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.simulator.plan.LeadershipPlan;
@@ -64,7 +64,7 @@ public final class Scenario {
   private Scenario(Plan plan) {
     run = new Run(plan, null);
     world = run.world();
-    world.machines().forEach(Machine::start);
+    world.machines().forEach(SimMachine::start);
   }
 
   /** Runs a scenario with the default settings, with several seeds. */
@@ -124,7 +124,7 @@ public final class Scenario {
 
   void finish() {
     run.checkLiveness();
-    world.machines().forEach(Machine::examine);
+    world.machines().forEach(SimMachine::examine);
   }
 
   private long nanos(double timeouts) {
@@ -163,7 +163,7 @@ public final class Scenario {
   private long newestLeader() {
     long term = 0;
     long leader = 0;
-    for (Machine machine : world.machines()) {
+    for (SimMachine machine : world.machines()) {
       Incarnation process = machine.process();
       if (process != null && process.raft().term() >= term) {
         if (process.raft().term() > term || machine.leads()) {
@@ -183,7 +183,7 @@ public final class Scenario {
   /** Returns all members except the given ones. */
   public List<Long> others(Long... members) {
     List<Long> rest = new ArrayList<>();
-    for (Machine machine : world.machines()) {
+    for (SimMachine machine : world.machines()) {
       if (!List.of(members).contains(machine.id())) {
         rest.add(machine.id());
       }
@@ -250,7 +250,7 @@ public final class Scenario {
 
   /** Simulates a power failure on all machines and restarts them. */
   public void cutPowerOfAll() {
-    world.machines().forEach(Machine::cutPower);
+    world.machines().forEach(SimMachine::cutPower);
     world.machines().forEach(machine -> start(machine.id()));
   }
 
@@ -325,7 +325,7 @@ public final class Scenario {
    */
   public void corrupt(long member, String corruption) {
     CorruptionKind kind = CorruptionKind.valueOf(corruption);
-    Machine machine = world.machine(member);
+    SimMachine machine = world.machine(member);
     await(
         corruption,
         () -> world.size() == 1 ? machine.disk().corrupt(kind) : machine.loss().corrupt(kind));

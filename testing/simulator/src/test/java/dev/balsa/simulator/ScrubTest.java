@@ -3,8 +3,8 @@ package dev.balsa.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.log.CorruptLogException;
-import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.OpenedLog;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.marks.SimMarks;
 import java.io.IOException;
 import java.util.List;
@@ -36,7 +36,7 @@ class ScrubTest {
     }
     s.settle(s.others());
     long corrupted = s.others(s.leader()).getFirst();
-    Machine machine = s.world().machine(corrupted);
+    SimMachine machine = s.world().machine(corrupted);
     String open = newest(machine);
     s.corrupt(corrupted, "FLIPPED_BITS");
     s.run(TIMEOUTS);
@@ -55,7 +55,7 @@ class ScrubTest {
     return false;
   }
 
-  private static String newest(Machine machine) {
+  private static String newest(SimMachine machine) {
     List<String> segments =
         machine.disk().files().keySet().stream()
             .filter(name -> name.endsWith(".segment"))

@@ -10,7 +10,7 @@ import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.SnapshotLimits;
-import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.simulator.plan.LeadershipPlan;
@@ -226,9 +226,9 @@ class SilentClusterTest {
         }
         case FULL_RESTART -> {
           write(leader, 10, LARGE_VALUE);
-          world.machines().forEach(Machine::cutPower);
+          world.machines().forEach(SimMachine::cutPower);
           s.run(1); // until the old connections are closed
-          world.machines().forEach(Machine::start);
+          world.machines().forEach(SimMachine::start);
           awaitLeaderAmong(s.others());
         }
         case NEW_LEARNER, NEW_LEARNER_FROM_SNAPSHOT -> {

@@ -124,12 +124,12 @@ final class DeterminismCheck {
     while (!open.isEmpty()) {
       Method caller = open.remove();
       if (visited.add(caller)) {
-        for (Method called : calls(caller)) {
-          String advice = advice(called);
+        for (Method method : calls(caller)) {
+          String advice = advice(method);
           if (advice != null) {
-            findings.add(text(caller) + " calls " + text(called) + "(): " + advice);
+            findings.add(text(caller) + " calls " + text(method) + "(): " + advice);
           } else {
-            follow(called);
+            follow(method);
           }
         }
       }

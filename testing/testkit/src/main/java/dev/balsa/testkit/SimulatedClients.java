@@ -3,8 +3,8 @@ package dev.balsa.testkit;
 import dev.balsa.Balsa;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberSettings;
-import dev.balsa.internal.remote.ClientSettings;
 import dev.balsa.internal.remote.RemoteBalsa;
+import dev.balsa.internal.remote.RemoteSettings;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +45,7 @@ final class SimulatedClients {
         new RemoteBalsa(
             new SimulatedTransport(this, scheduler, process, isEtcd, random.split()),
             process.threads(),
-            new ClientSettings(
+            new RemoteSettings(
                 name,
                 settings.node().timeouts().requestTimeoutMillis(),
                 settings.leaseSeconds(),

@@ -13,14 +13,14 @@ import dev.balsa.node.NodeObserver;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.sessions.Sessions;
 import dev.balsa.simulator.machine.Incarnation;
-import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** One process of a simulated member. */
 final class SimulatedMember implements RunningMember, SimulatedProcess {
-  private final Machine machine;
+  private final SimMachine machine;
   private final Incarnation process;
   private final CombinedMachine machines;
   private final World world;
@@ -45,7 +45,7 @@ final class SimulatedMember implements RunningMember, SimulatedProcess {
     return machine.id();
   }
 
-  Machine machine() {
+  SimMachine machine() {
     return machine;
   }
 

@@ -11,7 +11,7 @@ import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.Store;
 import dev.balsa.simulator.Run;
 import dev.balsa.simulator.machine.Incarnation;
-import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.plan.MembershipPlan;
 import dev.balsa.simulator.plan.Plan;
@@ -171,7 +171,7 @@ final class SimulatedMembers {
     return slots.get(member - 1);
   }
 
-  Machine machine(int member) {
+  SimMachine machine(int member) {
     slot(member);
     return world.machine(member);
   }
@@ -202,13 +202,13 @@ final class SimulatedMembers {
   }
 
   void remove(int member) {
-    end(member, Machine::stop);
+    end(member, SimMachine::stop);
     machine(member).hold(true);
     slot(member).isRemoved = true;
   }
 
   /** Ends a member's process in the given way, and fails the calls that wait for it. */
-  void end(int member, Consumer<Machine> how) {
+  void end(int member, Consumer<SimMachine> how) {
     Slot slot = slot(member);
     how.accept(machine(member));
     if (slot.running != null) {
@@ -224,7 +224,7 @@ final class SimulatedMembers {
     }
   }
 
-  private void extendPause(Slot slot, Machine machine) {
+  private void extendPause(Slot slot, SimMachine machine) {
     if (slot.isPaused) {
       machine.pause(world.nowNanos() + 2 * PAUSE_NANOS);
       world.at(world.nowNanos() + PAUSE_NANOS, () -> extendPause(slot, machine));
@@ -253,7 +253,7 @@ final class SimulatedMembers {
     return current().mapToLong(member -> applied(machine(member))).distinct().count() == 1;
   }
 
-  private static long applied(Machine machine) {
+  private static long applied(SimMachine machine) {
     Incarnation process = machine.process();
     return process == null
             || process.node().status().appliedIndex() < process.node().status().core().lastIndex()

@@ -6,7 +6,7 @@ import dev.balsa.internal.machine.MachineCommand;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.internal.member.RemoteSessions;
-import dev.balsa.internal.remote.Transport;
+import dev.balsa.internal.remote.ClientTransport;
 import dev.balsa.internal.remote.TransportException;
 import dev.balsa.internal.remote.TransportException.Kind;
 import dev.balsa.kv.Commands;
@@ -115,10 +115,10 @@ final class SimulatedServer {
         .thenApply(response -> response.as(LeaseRenewResponse.class).ttlSeconds().getFirst());
   }
 
-  CompletableFuture<Transport.Session> open() {
+  CompletableFuture<ClientTransport.Session> open() {
     SessionLimits limits = settings.sessions();
     Bytes secret = Bytes.utf8(Long.toHexString(member.threads().randomId()));
-    var session = new Transport.Session(secret, limits.resultsMax(), limits.timeoutMillis());
+    var session = new ClientTransport.Session(secret, limits.resultsMax(), limits.timeoutMillis());
     return propose(sessions.open(id(session), ""))
         .thenApply(result -> {
           if (result instanceof SessionResult.Rejected) {
@@ -129,13 +129,16 @@ final class SimulatedServer {
   }
 
   CompletableFuture<SessionResult> execute(
-      Transport.Session session, long number, long acknowledged, Transport.Operation operation) {
+      ClientTransport.Session session,
+      long number,
+      long acknowledged,
+      ClientTransport.Operation operation) {
     return switch (operation) {
-      case Transport.Operation.Write(Request request) ->
+      case ClientTransport.Operation.Write(Request request) ->
           propose(
               sessions.write(
                   id(session), number, acknowledged, request, Caller.TRUSTED, Origin.UNKNOWN));
-      case Transport.Operation.Apply(String machine, Bytes bytes) -> {
+      case ClientTransport.Operation.Apply(String machine, Bytes bytes) -> {
         var command = new MachineCommand(machine, bytes);
         yield balsa
             .checkCommand(command)
@@ -145,15 +148,15 @@ final class SimulatedServer {
     };
   }
 
-  CompletableFuture<SessionResult> keepAlive(Transport.Session session, long acknowledged) {
+  CompletableFuture<SessionResult> keepAlive(ClientTransport.Session session, long acknowledged) {
     return propose(sessions.keepAlive(id(session), acknowledged));
   }
 
-  CompletableFuture<SessionResult> close(Transport.Session session) {
+  CompletableFuture<SessionResult> close(ClientTransport.Session session) {
     return propose(sessions.close(id(session)));
   }
 
-  private static RemoteSessions.Id id(Transport.Session session) {
+  private static RemoteSessions.Id id(ClientTransport.Session session) {
     return new RemoteSessions.Id(session.id(), "");
   }
 

@@ -1,6 +1,6 @@
 package dev.balsa.testkit;
 
-import dev.balsa.internal.remote.Transport;
+import dev.balsa.internal.remote.ClientTransport;
 import dev.balsa.internal.remote.TransportException;
 import dev.balsa.internal.remote.TransportException.Kind;
 import dev.balsa.internal.remote.WatchReceiver;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * way still arrives after the client has given up, as it can through a proxy. A proxy may also
  * repeat a call, so the calls of a session are sometimes duplicated.
  */
-final class SimulatedTransport implements Transport {
+final class SimulatedTransport implements ClientTransport {
   private static final long MILLI = 1_000_000;
   private static final long POLL_NANOS = 200 * MILLI;
   private static final long PING_TIMEOUT_NANOS = 7000 * MILLI;

@@ -1,6 +1,6 @@
 package dev.balsa.testkit;
 
-import dev.balsa.internal.remote.Transport;
+import dev.balsa.internal.remote.ClientTransport;
 import dev.balsa.internal.remote.TransportException;
 import dev.balsa.internal.remote.WatchReceiver;
 import dev.balsa.kv.history.Change;
@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A watch stream of a simulated client. Its messages arrive in order, or the stream ends. */
-final class SimulatedWatchStream implements Transport.WatchStream {
+final class SimulatedWatchStream implements ClientTransport.WatchStream {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long LEADER_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -5,7 +5,7 @@ import dev.balsa.BalsaMember;
 import dev.balsa.MemberBuilder;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.simulator.disk.SimClock;
-import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.simulator.plan.Plan;
 import java.time.Duration;
@@ -206,7 +206,7 @@ public final class TestCluster implements AutoCloseable {
     if (isUp(member)) {
       member(member).close();
     }
-    members.end(member, Machine::stop);
+    members.end(member, SimMachine::stop);
     start(member);
   }
 
@@ -256,7 +256,7 @@ public final class TestCluster implements AutoCloseable {
    * @param member the member's ID
    */
   public void kill(int member) {
-    members.end(member, Machine::kill);
+    members.end(member, SimMachine::kill);
   }
 
   /**
@@ -274,7 +274,7 @@ public final class TestCluster implements AutoCloseable {
    * @param member the member's ID
    */
   public void powerOff(int member) {
-    members.end(member, Machine::cutPower);
+    members.end(member, SimMachine::cutPower);
   }
 
   /**

@@ -1,7 +1,7 @@
 package dev.balsa.testkit;
 
 import dev.balsa.simulator.machine.Incarnation;
-import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -84,23 +84,23 @@ final class ThreadScheduler {
     if (member != null) {
       member.checkAlive(isOwn);
     }
-    ApplicationThread me = ApplicationThread.current(member);
+    ApplicationThread applicationThread = ApplicationThread.current(member);
     boolean isLimited = nanos < WAIT_NANOS_MAX;
     long untilNanos = world.nowNanos() + Math.clamp(nanos, 0, WAIT_NANOS_MAX);
     synchronized (this) {
-      waiting.add(me);
+      waiting.add(applicationThread);
     }
     isInside = true;
     try {
-      var unused = future.whenComplete((result, thrown) -> wake(me));
+      var unused = future.whenComplete((result, thrown) -> wake(applicationThread));
       if (isLimited || !isOwn) {
-        world.at(untilNanos, () -> wake(me));
+        world.at(untilNanos, () -> wake(applicationThread));
       }
-      stepUntilScheduled(me);
+      stepUntilScheduled(applicationThread);
     } finally {
       isInside = false;
       synchronized (this) {
-        waiting.remove(me);
+        waiting.remove(applicationThread);
       }
     }
     if (isOver) {
@@ -110,7 +110,7 @@ final class ThreadScheduler {
     if (member != null) {
       member.checkAlive(isOwn);
     }
-    if (me.isInterrupted) {
+    if (applicationThread.isInterrupted) {
       if (!future.isDone()) {
         throw new InterruptedException();
       }
@@ -173,20 +173,20 @@ final class ThreadScheduler {
 
   /** Blocks until the calling thread is the current thread. */
   private void enter() {
-    Thread me = Thread.currentThread();
+    Thread thread = Thread.currentThread();
     for (int looks = 0; ; ) {
       synchronized (this) {
         if (isOver) {
           throwFailure();
           throw new Ended();
         }
-        if (current == null || current.equals(me)) {
-          current = me;
+        if (current == null || current.equals(thread)) {
+          current = thread;
           return;
         }
         looks = isInside || !isWaiting(current) ? 0 : looks + 1;
         if (looks >= POLLS) {
-          current = me;
+          current = thread;
           return;
         }
       }
@@ -223,7 +223,7 @@ final class ThreadScheduler {
       if (!isOver) {
         task.run();
       }
-    } catch (Ended ended) {
+    } catch (Ended e) {
       // Exit silently, as if the process had been killed.
     } finally {
       synchronized (this) {
@@ -334,7 +334,7 @@ final class ThreadScheduler {
 
   /** Wakes the nodes, because application threads may have submitted requests. */
   private void wakeNodes() {
-    for (Machine machine : world.machines()) {
+    for (SimMachine machine : world.machines()) {
       Incarnation process = machine.process();
       if (process != null) {
         process.requestSubmitted();

@@ -8,7 +8,7 @@ import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.history.Change;
 import dev.balsa.node.NodeLimits;
-import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.simulator.plan.LevelPlan;
 import dev.balsa.simulator.plan.Plan;
@@ -52,7 +52,7 @@ public final class SeededClusters {
   }
 
   private static void upgrade(TestCluster cluster) {
-    Map<Long, Machine> machines = new TreeMap<>();
+    Map<Long, SimMachine> machines = new TreeMap<>();
     cluster.onStart(process -> machines.put(process.id(), process.machine()));
     for (int member = 1; member <= cluster.size(); member++) {
       cluster.kill(member);

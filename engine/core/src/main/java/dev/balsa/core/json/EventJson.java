@@ -46,7 +46,7 @@ public final class EventJson {
       case Event.Stalled stalled -> "stalled";
       case Event.Disconnected lost -> "disconnected";
       case Event.LogRead read -> "log-read";
-      case Event.SnapshotTaken taken -> "snapshot-taken";
+      case Event.SnapshotTaken snapshotTaken -> "snapshot-taken";
       case Event.SnapshotReceived received -> "snapshot-received";
       case Event.SnapshotSent sent -> "snapshot-sent";
     };
@@ -91,7 +91,7 @@ public final class EventJson {
       case Event.Stalled stalled -> line.bool("stalled", stalled.isStalled());
       case Event.Disconnected lost -> line.number("peer", lost.member());
       case Event.LogRead read -> add(line.number("to", read.to()), read.entries());
-      case Event.SnapshotTaken taken -> line.number("index", taken.meta().index());
+      case Event.SnapshotTaken snapshotTaken -> line.number("index", snapshotTaken.meta().index());
       case Event.SnapshotReceived received -> line.number("index", received.meta().index());
       case Event.SnapshotSent sent ->
           line.number("to", sent.to())

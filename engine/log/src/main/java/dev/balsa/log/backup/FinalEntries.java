@@ -64,8 +64,8 @@ final class FinalEntries {
   private void note(LogItem item) {
     if (item instanceof LogItem.EntryAppended appended) {
       endWith(appended.entry().index(), appended.entry().term());
-    } else if (item instanceof LogItem.StartMoved moved && moved.resets()) {
-      endWith(moved.start().index(), moved.start().term());
+    } else if (item instanceof LogItem.StartMoved startMoved && startMoved.resets()) {
+      endWith(startMoved.start().index(), startMoved.start().term());
     } else if (item instanceof LogItem.Corruption) {
       hasGap = true;
     } else if (item instanceof LogItem.SegmentStart) {

@@ -80,7 +80,7 @@ final class DirectoryLock implements AutoCloseable {
     try {
       return FileChecks.isDirectory(directory)
           && Objects.equals(fileKey, fileKey(directory.resolve(NAME)));
-    } catch (NoSuchFileException gone) {
+    } catch (NoSuchFileException e) {
       return false;
     } catch (IOException unclear) {
       // The log detects disk failures separately.

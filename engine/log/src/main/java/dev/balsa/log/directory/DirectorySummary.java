@@ -160,7 +160,7 @@ public record DirectorySummary(
           begin(segment.start(), false);
         }
         case LogItem.HardStateChanged changed -> hardState = changed.hardState();
-        case LogItem.StartMoved moved -> begin(moved.start(), moved.resets());
+        case LogItem.StartMoved startMoved -> begin(startMoved.start(), startMoved.resets());
         case LogItem.EntryAppended appended -> {
           long index = appended.entry().index();
           configurations.removeIf(each -> each.index() >= index);

@@ -106,10 +106,10 @@ final class LogListing {
         corrupt(e);
       }
     }
-    CorruptLogException complaint =
+    CorruptLogException corruptLogException =
         corrupt ? null : Recovery.validate(segments, replay.start(), snapshots);
     for (CorruptSnapshotException e : snapshots.unusable()) {
-      if (complaint == null || !complaint.file().equals(e.file())) {
+      if (corruptLogException == null || !corruptLogException.file().equals(e.file())) {
         consumer.accept(new LogItem.UnusableSnapshot(e.file(), e.offset(), e.why()));
       }
     }
@@ -119,8 +119,8 @@ final class LogListing {
           new LogItem.SnapshotFound(
               SnapshotHeader.fileName(newest), 0, newest, snapshots.sizeBytes()));
     }
-    if (complaint != null) {
-      corrupt(complaint);
+    if (corruptLogException != null) {
+      corrupt(corruptLogException);
     }
   }
 

@@ -118,10 +118,10 @@ final class DurableEntries {
       index.begin(batch.segmentId());
     }
     int next = 0;
-    for (Batch.Start moved : batch.starts()) {
-      publishEntries(batch, next, moved.entriesBefore());
-      next = moved.entriesBefore();
-      publish(moved);
+    for (Batch.Start start : batch.starts()) {
+      publishEntries(batch, next, start.entriesBefore());
+      next = start.entriesBefore();
+      publish(start);
     }
     publishEntries(batch, next, batch.entries().size());
   }

@@ -73,9 +73,9 @@ public final class NextSegment {
     if (!needsPreallocation()) {
       return false;
     }
-    NewSegment making;
+    NewSegment newSegment;
     try {
-      making = fill(CHUNK_BYTES);
+      newSegment = fill(CHUNK_BYTES);
     } catch (DiskFullException full) {
       segment = null;
       isDiskFull = true;
@@ -84,7 +84,7 @@ public final class NextSegment {
       failure = e;
       throw e;
     }
-    sync(making);
+    sync(newSegment);
     return true;
   }
 
@@ -162,15 +162,15 @@ public final class NextSegment {
     }
     wantedId = id;
     isDiskFull = true;
-    NewSegment making;
+    NewSegment newSegment;
     try {
-      making = fill(settings.segmentBytes());
+      newSegment = fill(settings.segmentBytes());
     } catch (DiskFullException full) {
       segment = null;
       throw full;
     }
     isDiskFull = false;
-    sync(making);
+    sync(newSegment);
   }
 
   /** Records that another file of this size did not fit. */
@@ -185,21 +185,21 @@ public final class NextSegment {
 
   /** Returns the space that the segment already occupies. */
   int allocatedBytes() {
-    NewSegment making = segment;
-    return making == null ? 0 : making.filledBytes();
+    NewSegment newSegment = segment;
+    return newSegment == null ? 0 : newSegment.filledBytes();
   }
 
   /** Removes and returns the ready file. Must be called after {@link #finish}. */
   synchronized Disk.File take(long id) throws IOException {
     rejectIfFailed();
-    NewSegment taken = segment;
-    if (taken == null || !isReady || taken.id() != id) {
+    NewSegment newSegment = segment;
+    if (newSegment == null || !isReady || newSegment.id() != id) {
       throw new IllegalStateException("segment " + id + " is not ready");
     }
     segment = null;
     isReady = false;
     wantedId = 0;
-    return taken.file();
+    return newSegment.file();
   }
 
   /** Closes the file, which is deleted at the next start. */
@@ -211,17 +211,17 @@ public final class NextSegment {
   }
 
   private NewSegment fill(long bytes) throws IOException {
-    NewSegment making = segment;
-    if (making == null) {
+    NewSegment newSegment = segment;
+    if (newSegment == null) {
       long id = wantedId;
-      making =
+      newSegment =
           spares.reuseAs(SegmentHeader.newFileName(id))
               ? NewSegment.used(disk, id, settings.owner(), settings.segmentBytes())
               : NewSegment.create(disk, id, settings.owner(), settings.segmentBytes());
-      segment = making;
+      segment = newSegment;
     }
-    making.fill(bytes);
-    return making;
+    newSegment.fill(bytes);
+    return newSegment;
   }
 
   /** The file's contents are unknown after a failed sync. */

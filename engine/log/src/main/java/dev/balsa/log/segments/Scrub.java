@@ -104,7 +104,7 @@ public final class Scrub implements AutoCloseable {
         segmentAt = 0;
         scan = new SealedScan(settings, segmentId, segmentBytes);
         return true;
-      } catch (NoSuchFileException gone) {
+      } catch (NoSuchFileException e) {
         if (segmentId >= durable.neededSegmentId()) {
           throw corrupt(0, "the segment is missing", durable.start().index() + 1);
         }
@@ -116,14 +116,14 @@ public final class Scrub implements AutoCloseable {
 
   private int readSegment(int bytesMax) throws IOException {
     Disk.File file = Objects.requireNonNull(segment);
-    SealedScan checking = Objects.requireNonNull(scan);
+    SealedScan sealedScan = Objects.requireNonNull(scan);
     int length = (int) Math.min(bytesMax, segmentBytes - segmentAt);
     ByteBuffer piece = ByteBuffer.wrap(buffer, 0, length);
     int read = Math.max(file.read(segmentAt, piece), 0);
-    checking.add(piece.flip());
+    sealedScan.add(piece.flip());
     segmentAt += read;
     if (read == 0 || segmentAt == segmentBytes) {
-      SegmentImage whole = checking.isIntact() ? null : SegmentImage.of(file);
+      SegmentImage whole = sealedScan.isIntact() ? null : SegmentImage.of(file);
       close();
       if (whole != null && segmentId >= durable.neededSegmentId()) {
         check(whole);
@@ -212,9 +212,9 @@ public final class Scrub implements AutoCloseable {
 
   /** Determines, as at startup, whether the log requires the corrupt snapshot. */
   private IOException needed(CorruptSnapshotException corruption) {
-    CorruptLogException complaint =
+    CorruptLogException corruptLogException =
         new Snapshots.Found(null, 0, null, List.of(corruption)).validate(durable.start());
-    return complaint == null ? corruption : complaint;
+    return corruptLogException == null ? corruption : corruptLogException;
   }
 
   /**

@@ -1,6 +1,6 @@
 package dev.balsa.net.tcp;
 
-import dev.balsa.node.timing.DurationHistogram;
+import dev.balsa.node.DurationHistogram;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**

@@ -30,8 +30,8 @@ public final class MemberAddresses {
     Map<Long, InetSocketAddress> merged = new TreeMap<>();
     Set<InetSocketAddress> taken = new HashSet<>();
     for (long member : order) {
-      InetSocketAddress named = parsed(configuration.address(member));
-      InetSocketAddress address = named == null ? known.get(member) : named;
+      InetSocketAddress inetSocketAddress = parsed(configuration.address(member));
+      InetSocketAddress address = inetSocketAddress == null ? known.get(member) : inetSocketAddress;
       if (address != null && taken.add(address)) {
         merged.put(member, address);
       }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the members' states to detect a nondeterministic state machine before clients read from
- * it. Confined to the consensus thread.
+ * it. Confined to the consensus loop.
  */
 public final class DivergenceDetector {
   /*

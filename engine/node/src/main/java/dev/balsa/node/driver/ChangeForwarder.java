@@ -12,7 +12,6 @@ import dev.balsa.node.PeerMessage.ForwardedChangeResponse;
 import dev.balsa.node.PeerMessage.ForwardedChangeResponse.Outcome;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.Transport;
-import dev.balsa.node.requests.RequestIntake;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

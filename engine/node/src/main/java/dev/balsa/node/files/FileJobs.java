@@ -121,9 +121,9 @@ public final class FileJobs {
    * @param written whether the snapshot or a newer one is durable
    */
   public void endSpill(boolean written) throws IOException {
-    Running ended = spill;
+    Running running = spill;
     PinnedFiles result = spilled;
-    if (ended == null) {
+    if (running == null) {
       return;
     }
     spill = null;
@@ -133,7 +133,7 @@ public final class FileJobs {
       result.close();
       diskFull();
     }
-    end(ended, written ? result : null);
+    end(running, written ? result : null);
   }
 
   /**

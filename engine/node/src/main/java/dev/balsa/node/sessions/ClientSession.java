@@ -7,8 +7,8 @@ import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.RequestException.Unknown;
 import dev.balsa.node.driver.RaftNode;
+import dev.balsa.node.turns.NodeRequest;
 import dev.balsa.node.turns.Quota;
-import dev.balsa.node.turns.Request;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,7 +124,7 @@ public final class ClientSession implements AutoCloseable {
    *     held
    */
   public CompletableFuture<Bytes> propose(Bytes command, Consumer<Bytes> onSend) {
-    long cost = Request.Proposal.costBytes(command);
+    long cost = NodeRequest.Proposal.costBytes(command);
     if (!bytes.tryAcquire(cost)) {
       return CompletableFuture.failedFuture(SessionCall.overloaded(bytes.used()));
     }

@@ -32,7 +32,7 @@ final class IncomingSnapshots {
 
   private static final int DISCARDS_PER_RETRY = 4;
 
- private record Source(long from, SnapshotMeta meta, SnapshotSizes sizes) {}
+  private record Source(long from, SnapshotMeta meta, SnapshotSizes sizes) {}
 
   private final SegmentedLog log;
   private final Snapshots snapshots;
@@ -42,7 +42,7 @@ final class IncomingSnapshots {
   private @Nullable Source source;
   private @Nullable IncomingTransfer transfer;
   private long lastChunkNanos;
- private int discards;
+  private int discards;
 
   /** The free space that ends the wait after a snapshot with files did not fit, or 0. */
   private long neededBytes;
@@ -105,8 +105,10 @@ final class IncomingSnapshots {
     }
   }
 
-  /** Returns whether recent offers did not fit or were corrupt, and it is too early to ask again. */
- boolean hasFailed(long nowNanos) {
+  /**
+   * Returns whether recent offers did not fit or were corrupt, and it is too early to ask again.
+   */
+  boolean hasFailed(long nowNanos) {
     return nowNanos < retryNanos;
   }
 
@@ -179,8 +181,8 @@ final class IncomingSnapshots {
             index, chunkEnd, into.presentBytes(), into.wanted(), false);
       }
       into.commit();
- discards = 0;
- ended(current, into, true);
+      discards = 0;
+      ended(current, into, true);
       return durable(current);
     } catch (CorruptSnapshotException corrupt) {
       LOGGER.log(

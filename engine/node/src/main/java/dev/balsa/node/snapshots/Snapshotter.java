@@ -28,9 +28,9 @@ import dev.balsa.node.turns.FileTask;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.NodeContext;
+import dev.balsa.node.turns.NodeRequest;
 import dev.balsa.node.turns.Observers;
 import dev.balsa.node.turns.ReadFailures;
-import dev.balsa.node.turns.Request;
 import dev.balsa.node.turns.RequestErrors;
 import dev.balsa.node.turns.SnapshotterMessage;
 import java.io.IOException;
@@ -172,15 +172,17 @@ public final class Snapshotter implements Agent {
     switch (message) {
       case SnapshotterMessage.Take newest ->
           wanted = wanted == null ? newest : newest.replacing(wanted);
-      case SnapshotterMessage.Wake over -> {}
+      case SnapshotterMessage.Wake wake -> {}
       case SnapshotterMessage.Maintain maintain -> jobs.start(maintain.task(), maintain.others());
       case SnapshotterMessage.Discard before -> discard(before.appliedIndex());
       case SnapshotterMessage.Fetch request -> fetch(request);
-      case SnapshotterMessage.Requested by -> offer(by.from(), by.request());
-      case SnapshotterMessage.RepairRequested by -> answer(by.from(), by.request());
-      case SnapshotterMessage.RepairAnswered by -> answered(by.from(), by.response());
+      case SnapshotterMessage.Requested requested -> offer(requested.from(), requested.request());
+      case SnapshotterMessage.RepairRequested repairRequested ->
+          answer(repairRequested.from(), repairRequested.request());
+      case SnapshotterMessage.RepairAnswered repairAnswered ->
+          answered(repairAnswered.from(), repairAnswered.response());
       case SnapshotterMessage.Send send -> begin(send.to());
-      case SnapshotterMessage.Deposed over -> {
+      case SnapshotterMessage.Deposed deposed -> {
         for (long to : List.copyOf(transfers.keySet())) {
           end(to, false);
         }
@@ -232,25 +234,25 @@ public final class Snapshotter implements Agent {
 
   private void startWriting(SnapshotterMessage.Take next, @Nullable FileList files)
       throws IOException {
-    SnapshotWriteTask begun =
+    SnapshotWriteTask snapshotWriteTask =
         new SnapshotWriteTask(
             next,
             files,
             snapshots,
             limits.writeBytesPerSecondAfter(snapshots.recentBytes()),
             () -> inbox.add(SnapshotterMessage.Wake.INSTANCE));
-    writing = begun;
+    writing = snapshotWriteTask;
     if (writer == null) {
-      begun.writeUnthrottled();
+      snapshotWriteTask.writeUnthrottled();
     } else {
-      writer.execute(begun::writeThrottled);
+      writer.execute(snapshotWriteTask::writeThrottled);
     }
     endWriting();
   }
 
   /** Completes the requests that wait for a snapshot, on the applier's thread if it still runs. */
   private void respond(SnapshotterMessage.Take take, @Nullable NotDone failure) {
-    for (Request.TakeSnapshot request : take.requests()) {
+    for (NodeRequest.TakeSnapshot request : take.requests()) {
       ApplierMessage response =
           failure == null
               ? new ApplierMessage.Succeeded<>(request, take.meta().index())
@@ -262,15 +264,15 @@ public final class Snapshotter implements Agent {
   }
 
   private void endWriting() throws IOException {
-    SnapshotWriteTask over = writing;
-    if (over == null || !over.isDone()) {
+    SnapshotWriteTask snapshotWriteTask = writing;
+    if (snapshotWriteTask == null || !snapshotWriteTask.isDone()) {
       return;
     }
     writing = null;
-    SnapshotterMessage.Take take = over.take();
+    SnapshotterMessage.Take take = snapshotWriteTask.take();
     NotDone failure = RequestErrors.stopped("the snapshot could not be written");
     try {
-      over.result();
+      snapshotWriteTask.result();
       failure = null;
       // A newer snapshot may have arrived from another member during the write.
       if (take.meta().equals(snapshots.newest())) {
@@ -362,23 +364,24 @@ public final class Snapshotter implements Agent {
 
   private void acknowledged(long from, PeerMessage.SnapshotChunkResponse response)
       throws IOException {
-    OutgoingSnapshot sending = transfers.get(from);
-    if (sending == null || sending.meta().index() != response.index()) {
+    OutgoingSnapshot outgoingSnapshot = transfers.get(from);
+    if (outgoingSnapshot == null || outgoingSnapshot.meta().index() != response.index()) {
       return;
     }
     if (response.durable()) {
       end(from, true);
     } else {
-      sending.handleResponse(response, clock.nanos());
+      outgoingSnapshot.handleResponse(response, clock.nanos());
     }
   }
 
   private void end(long to, boolean arrived) throws IOException {
-    OutgoingSnapshot sending = transfers.remove(to);
-    if (sending != null) {
-      sending.close();
+    OutgoingSnapshot outgoingSnapshot = transfers.remove(to);
+    if (outgoingSnapshot != null) {
+      outgoingSnapshot.close();
       consensus.add(
-          new ConsensusMessage.Done(new Event.SnapshotSent(to, sending.meta().index(), arrived)));
+          new ConsensusMessage.Done(
+              new Event.SnapshotSent(to, outgoingSnapshot.meta().index(), arrived)));
     }
   }
 
@@ -426,17 +429,17 @@ public final class Snapshotter implements Agent {
     }
     SnapshotLimits.Space space = limits.space();
     retentionCheckNanos = nowNanos + space.freeCheckMillis() * 1_000_000L;
-    for (OutgoingSnapshot sending : List.copyOf(transfers.values())) {
-      long bytes = sending.retainedBytes(log);
+    for (OutgoingSnapshot outgoingSnapshot : List.copyOf(transfers.values())) {
+      long bytes = outgoingSnapshot.retainedBytes(log);
       if (bytes > space.lowSpaceRetainedBytes() && isLowOnSpace()) {
         LOGGER.log(
             System.Logger.Level.WARNING,
             ("aborted the snapshot transfer to member %d, which retained %d bytes while disk space"
                     + " is low. If this repeats, free disk space, write less, or raise the transfer"
                     + " rate")
-                .formatted(sending.to(), bytes));
+                .formatted(outgoingSnapshot.to(), bytes));
         observers.snapshotTransferAborted();
-        end(sending.to(), false);
+        end(outgoingSnapshot.to(), false);
       }
     }
   }
@@ -505,9 +508,9 @@ public final class Snapshotter implements Agent {
     long deadline = Math.min(receiving.deadlineNanos(stallNanos()), scrubber.deadlineNanos());
     deadline =
         Math.min(deadline, Math.min(recheck.deadlineNanos(), jobs.deadlineNanos(clock.nanos())));
-    for (OutgoingSnapshot sending : transfers.values()) {
-      deadline = Math.min(deadline, sending.deadlineNanos());
-      if (sending.canSend()) {
+    for (OutgoingSnapshot outgoingSnapshot : transfers.values()) {
+      deadline = Math.min(deadline, outgoingSnapshot.deadlineNanos());
+      if (outgoingSnapshot.canSend()) {
         deadline = Math.min(deadline, rate.freeNanos());
       }
     }

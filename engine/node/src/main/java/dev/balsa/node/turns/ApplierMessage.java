@@ -6,8 +6,8 @@ import dev.balsa.log.files.PinnedFiles;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.Unknown;
-import dev.balsa.node.turns.Request.Proposal;
-import dev.balsa.node.turns.Request.Query;
+import dev.balsa.node.turns.NodeRequest.Proposal;
+import dev.balsa.node.turns.NodeRequest.Query;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +29,7 @@ public sealed interface ApplierMessage
         ApplierMessage.Ready,
         ApplierMessage.Failed,
         ApplierMessage.Succeeded,
-        Request {
+        NodeRequest {
   /** Completes the requests in this message, because the applier has stopped. */
   void drop(String reason);
 
@@ -118,7 +118,7 @@ public sealed interface ApplierMessage
   }
 
   /** A request succeeded without involving the state machine. */
-  record Succeeded<T>(Request<T> request, T result) implements ApplierMessage {
+  record Succeeded<T>(NodeRequest<T> request, T result) implements ApplierMessage {
     /** Completes the request with its result. */
     public void complete() {
       request.succeed(result);
@@ -131,7 +131,7 @@ public sealed interface ApplierMessage
   }
 
   /** Requests failed before they reached the state machine. */
-  record Failed(List<? extends Request<?>> requests, RequestException cause)
+  record Failed(List<? extends NodeRequest<?>> requests, RequestException cause)
       implements ApplierMessage {
     @Override
     public void drop(String reason) {

@@ -5,7 +5,7 @@ import dev.balsa.node.PeerMessage;
 
 /** A message for the consensus loop. */
 public sealed interface ConsensusMessage
-    permits ConsensusMessage.Arrived, ConsensusMessage.Lost, ConsensusMessage.Done, Request {
+    permits ConsensusMessage.Arrived, ConsensusMessage.Lost, ConsensusMessage.Done, NodeRequest {
   /**
    * Returns whether this message contains commands, which a leader defers until its last write is
    * durable.

@@ -16,7 +16,7 @@ import dev.balsa.node.Counter;
 import dev.balsa.node.Divergence;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
-import dev.balsa.node.timing.NodeTimings;
+import dev.balsa.node.NodeTimings;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;

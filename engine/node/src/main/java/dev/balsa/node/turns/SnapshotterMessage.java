@@ -20,7 +20,7 @@ public sealed interface SnapshotterMessage {
       SnapshotMeta meta,
       FrozenState state,
       long keptBytes,
-      List<Request.TakeSnapshot> requests,
+      List<NodeRequest.TakeSnapshot> requests,
       @Nullable FileTask spill)
       implements SnapshotterMessage {
     /** Creates a message for a snapshot that no request waits for. */
@@ -35,7 +35,7 @@ public sealed interface SnapshotterMessage {
 
     /** Returns this message in place of an older one, which has not been started. */
     public Take replacing(Take older) {
-      List<Request.TakeSnapshot> all = new ArrayList<>(older.requests);
+      List<NodeRequest.TakeSnapshot> all = new ArrayList<>(older.requests);
       all.addAll(requests);
       if (older.spill != null) {
         // The applier starts another snapshot during a spill only after abandoning it.

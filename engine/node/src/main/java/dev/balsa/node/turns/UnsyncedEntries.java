@@ -131,7 +131,7 @@ public final class UnsyncedEntries {
 
   /** Fails all work that waits, because the node is stopping. */
   public void close(String reason) {
-    List<Request.TakeSnapshot> requests = new ArrayList<>();
+    List<NodeRequest.TakeSnapshot> requests = new ArrayList<>();
     List<CompletableFuture<?>> futures;
     synchronized (this) {
       stopReason = reason;

@@ -38,10 +38,10 @@ import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.Mailboxes;
 import dev.balsa.node.turns.NodeContext;
+import dev.balsa.node.turns.NodeRequest;
+import dev.balsa.node.turns.NodeRequest.Proposal;
+import dev.balsa.node.turns.NodeRequest.Query;
 import dev.balsa.node.turns.Observers;
-import dev.balsa.node.turns.Request;
-import dev.balsa.node.turns.Request.Proposal;
-import dev.balsa.node.turns.Request.Query;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -117,7 +117,7 @@ class ConsensusLoopTest {
     turn(new Effect.RoleChanged(RoleName.LEADER, 5), new Effect.LeaderChanged(5, 1));
   }
 
-  private void client(Request<?> request) {
+  private void client(NodeRequest<?> request) {
     mailboxes.consensus().offer(Mailbox.Lane.CLIENT, request, 1);
   }
 

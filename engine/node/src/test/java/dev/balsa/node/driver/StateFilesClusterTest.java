@@ -358,8 +358,7 @@ class StateFilesClusterTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"lost chunks", "full disk", "failing reads"})
-  void memberAppliesEntriesIfTheSnapshotForItsRepairDoesNotArrive(String fault)
-      throws IOException {
+  void memberAppliesEntriesIfTheSnapshotForItsRepairDoesNotArrive(String fault) throws IOException {
     start(3, LIMITS);
     write(6);
     Member follower = cluster.follower();

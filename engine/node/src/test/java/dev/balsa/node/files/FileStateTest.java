@@ -355,7 +355,6 @@ class FileStateTest {
     assertThat(member().failure()).hasMessageContaining("does not support");
   }
 
-
   @Test
   void aPauseThatOnlyAMergeOfUnreadableFilesCouldEndIsAStall() {
     machines =
@@ -376,5 +375,4 @@ class FileStateTest {
     assertThat(member().node().status().paused()).isTrue();
     assertThat(Objects.requireNonNull(member().node().status().repair()).isStalled()).isTrue();
   }
-
 }

@@ -9,12 +9,12 @@ import dev.balsa.kv.requests.AuthRequest;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.jwt.JsonWebTokens;
+import dev.balsa.server.rpc.AccessDecision;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.Exchange;
 import dev.balsa.server.rpc.Interceptor;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
-import dev.balsa.server.rpc.Verdict;
 import dev.balsa.server.rpc.WorkerPool;
 import java.time.Instant;
 import java.util.Set;
@@ -52,7 +52,7 @@ public final class AuthGate implements Interceptor {
     }
     String method = call.method().name();
     Consumer<Access> rule = access -> MethodRules.check(method, request, access, member);
-    Consumer<Verdict> decide =
+    Consumer<AccessDecision> decide =
         verdict -> {
           Access access = verdict.access();
           if (!access.isUnchecked() && access.rejection(Access::checkLogin) == null) {

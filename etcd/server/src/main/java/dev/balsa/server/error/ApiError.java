@@ -165,8 +165,8 @@ public record ApiError(
   private Reply reply(String outcome) {
     String json =
         new JsonWriter().text("error", message).text("message", message).number("code", code).end();
-    ApiError challenged = code == UNAUTHENTICATED ? with("WWW-Authenticate", message) : this;
-    return Reply.json(status, json).with(challenged.with(OUTCOME_HEADER, outcome).headers());
+    ApiError apiError = code == UNAUTHENTICATED ? with("WWW-Authenticate", message) : this;
+    return Reply.json(status, json).with(apiError.with(OUTCOME_HEADER, outcome).headers());
   }
 
   private static HttpResponseStatus status(int code) {

@@ -42,14 +42,14 @@ public final class EventCursor implements AutoCloseable {
    */
   public List<String> fetch(int limit) {
     List<String> lines = new ArrayList<>();
-    CurrentState begun = beginning;
-    while (begun != null) {
+    CurrentState currentState = beginning;
+    while (currentState != null) {
       if (lines.size() >= limit) {
         return lines;
       }
-      if (!append(hub.from(next, begun.sequence(), limit - lines.size()), lines)) {
-        resumeFrom(begun, lines);
-        begun = null;
+      if (!append(hub.from(next, currentState.sequence(), limit - lines.size()), lines)) {
+        resumeFrom(currentState, lines);
+        currentState = null;
       }
     }
     beginning = null;

@@ -188,11 +188,11 @@ public final class EventHub implements NodeObserver {
   private void ended() {
     MemberState last = state;
     if (last != null) {
-      MemberState ended =
+      MemberState memberState =
           MemberState.stopped(
               member, new HardState(last.term(), last.votedFor()), last.durableIndex());
-      state = ended;
-      add(Kind.RARE, false, seq -> state(seq, ended));
+      state = memberState;
+      add(Kind.RARE, false, seq -> state(seq, memberState));
     }
   }
 

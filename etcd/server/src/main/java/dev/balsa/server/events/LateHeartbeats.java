@@ -11,7 +11,7 @@ final class LateHeartbeats {
   private final AtomicLong count = new AtomicLong();
   private volatile long lateNanos = Long.MAX_VALUE;
 
-  // Confined to the consensus thread.
+  // Confined to the consensus loop.
   private boolean led;
   private long lastNanos;
 

@@ -28,7 +28,8 @@ record JdkSignatures(SignMethod method, Key key) implements JWSSigner, JWSVerifi
 
   /** Rejects any critical header, because Balsa understands none (RFC 7515, 4.1.11). */
   @Override
-  public boolean verify(JWSHeader header, byte[] content, Base64URL signature) throws JOSEException {
+  public boolean verify(JWSHeader header, byte[] content, Base64URL signature)
+      throws JOSEException {
     try {
       return header.getAlgorithm().equals(method.algorithm())
           && header.getCriticalParams() == null

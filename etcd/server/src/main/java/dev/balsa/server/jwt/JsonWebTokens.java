@@ -5,11 +5,6 @@ import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
-import java.text.ParseException;
-import java.util.Date;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.balsa.core.json.JsonWriter;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.net.tls.KeyFiles;
 import java.io.IOException;
@@ -18,18 +13,17 @@ import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyPair;
 import java.security.PublicKey;
+import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
+import java.util.Date;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Signs and verifies tokens (RFC 7519) with etcd's claims: username, revision and exp. The
- * algorithm and key come from the settings, never from a token. Nimbus JOSE parses and encodes the tokens. Immutable.
+ * algorithm and key come from the settings, never from a token. Nimbus JOSE parses and encodes the
+ * tokens. Immutable.
  */
 public final class JsonWebTokens {
   /** The caller of a verified token, and its expiry in seconds since the epoch. */
@@ -124,7 +118,8 @@ public final class JsonWebTokens {
       Long revision = claims.getLongClaim("revision");
       long expiry = seconds(claims.getExpirationTime(), Long.MAX_VALUE);
       boolean isValid =
-          seconds(claims.getNotBeforeTime(), 0) <= now.getEpochSecond() && now.getEpochSecond() < expiry;
+          seconds(claims.getNotBeforeTime(), 0) <= now.getEpochSecond()
+              && now.getEpochSecond() < expiry;
       return isValid && user != null && revision != null
           ? new Claims(new Caller.Signed(user, revision), expiry)
           : null;
@@ -137,10 +132,4 @@ public final class JsonWebTokens {
   private static long seconds(@Nullable Date time, long ifAbsent) {
     return time == null ? ifAbsent : time.toInstant().getEpochSecond();
   }
-
-
-
-
-
-
 }

@@ -27,10 +27,10 @@ record SignMethod(String name) {
   }
 
   JWSAlgorithm algorithm() {
- return JWSAlgorithm.parse(name);
- }
+    return JWSAlgorithm.parse(name);
+  }
 
- boolean isSymmetric() {
+  boolean isSymmetric() {
     return name.startsWith("HS");
   }
 

@@ -25,7 +25,7 @@ final class Candidacy {
 
   /** Builds the response for a call whose key has become the oldest at the given revision. */
   interface ResponseFactory {
-    Message of(Candidate own, long revision);
+    Message of(CandidateVersion own, long revision);
   }
 
   private final Call call;
@@ -73,7 +73,7 @@ final class Candidacy {
    * Checks whether the key is the oldest. A local view suffices, because this member has applied
    * the call's write.
    */
-  private void check(Write write, Candidate own) {
+  private void check(Write write, CandidateVersion own) {
     context.search(
         call,
         true,
@@ -81,7 +81,7 @@ final class Candidacy {
         found -> {
           KeyValue older = found.flatMap(each -> Optional.ofNullable(each.key())).orElse(null);
           if (older != null) {
-            await(write, own, Candidate.of(older), found.orElseThrow().revision());
+            await(write, own, CandidateVersion.of(older), found.orElseThrow().revision());
             return;
           }
           context.writes.keep(write);
@@ -91,14 +91,14 @@ final class Candidacy {
   }
 
   /** Returns nothing if the call's own key is gone. */
-  private Optional<Found> predecessor(StoreView view, Candidate own) {
+  private Optional<Found> predecessor(StoreView view, CandidateVersion own) {
     KeyValue now = view.get(own.key());
     return now == null || now.createRevision() != own.createRevision()
         ? Optional.empty()
         : Optional.of(keys.predecessor(view, own));
   }
 
-  private void await(Write write, Candidate own, Candidate older, long revision) {
+  private void await(Write write, CandidateVersion own, CandidateVersion older, long revision) {
     if (watch == null) {
       call.block();
       watch =

@@ -40,7 +40,7 @@ final class CandidateKeys {
   }
 
   /** Returns the condition that no key of a candidate's lock or election is older than its key. */
-  static Compare isOldest(Candidate own) {
+  static Compare isOldest(CandidateVersion own) {
     int length = own.key().length();
     while (own.key().at(length - 1) != '/') {
       length--;
@@ -61,7 +61,7 @@ final class CandidateKeys {
   }
 
   /** Finds the newest key that is older than the given one. */
-  Found predecessor(StoreView view, Candidate own) {
+  Found predecessor(StoreView view, CandidateVersion own) {
     return search(view, SortOrder.DESCEND, own.createRevision() - 1);
   }
 

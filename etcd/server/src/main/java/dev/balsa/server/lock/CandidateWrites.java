@@ -39,7 +39,7 @@ final class CandidateWrites implements AutoCloseable {
   /** The write of one call. */
   static final class Write {
     private final long number;
-    private @Nullable Candidate applied;
+    private @Nullable CandidateVersion applied;
 
     private Write(long number) {
       this.number = number;
@@ -51,7 +51,7 @@ final class CandidateWrites implements AutoCloseable {
    *
    * @param shared whether a call that may still be waiting wrote an earlier version
    */
-  private record Withdrawal(Candidate own, boolean shared) {
+  private record Withdrawal(CandidateVersion own, boolean shared) {
     TxnRequest request() {
       TxnRequest deletion =
           new TxnRequest(
@@ -113,7 +113,7 @@ final class CandidateWrites implements AutoCloseable {
   }
 
   /** Returns the key as written by a write whose response has arrived. */
-  synchronized Candidate written(Write write) {
+  synchronized CandidateVersion written(Write write) {
     return Objects.requireNonNull(write.applied);
   }
 
@@ -145,12 +145,12 @@ final class CandidateWrites implements AutoCloseable {
         && response instanceof TxnResponse) {
       KeyValue pair = store.view().get(txn.compare().getFirst().key());
       if (pair != null) {
-        applied(txn.compare().getLast().number(), Candidate.of(pair), store.appliedIndex());
+        applied(txn.compare().getLast().number(), CandidateVersion.of(pair), store.appliedIndex());
       }
     }
   }
 
-  private synchronized void applied(long number, Candidate own, long index) {
+  private synchronized void applied(long number, CandidateVersion own, long index) {
     // After a restore, the store may apply a write again, whose call may since have won.
     if (index > appliedIndex) {
       appliedIndex = index;
@@ -163,7 +163,7 @@ final class CandidateWrites implements AutoCloseable {
     }
   }
 
-  private void withdraw(Candidate own, boolean waited) {
+  private void withdraw(CandidateVersion own, boolean waited) {
     Withdrawal earlier = withdrawn.get(own.key());
     boolean rewroteWithdrawn =
         earlier != null

@@ -58,7 +58,7 @@ public final class ElectionService {
         .start(request.getLease(), Protos.bytes(request.getValue()));
   }
 
-  private CampaignResponse elected(ByteString name, Candidate own, long revision) {
+  private CampaignResponse elected(ByteString name, CandidateVersion own, long revision) {
     return CampaignResponse.newBuilder()
         .setHeader(store.header(revision))
         .setLeader(

@@ -36,7 +36,7 @@ public final class LockService {
         .start(request.getLease(), Bytes.EMPTY);
   }
 
-  private LockResponse locked(Candidate own, long revision) {
+  private LockResponse locked(CandidateVersion own, long revision) {
     return LockResponse.newBuilder()
         .setHeader(store.header(revision))
         .setKey(Protos.bytes(own.key()))

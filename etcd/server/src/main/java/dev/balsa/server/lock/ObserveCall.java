@@ -20,7 +20,7 @@ final class ObserveCall {
   private final CallWatch watch;
 
   /** The last announced leader, or null if it is gone. */
-  private @Nullable Candidate leader;
+  private @Nullable CandidateVersion leader;
 
   ObserveCall(Call call, LockContext context, CandidateKeys keys) {
     this.call = call;
@@ -51,7 +51,7 @@ final class ObserveCall {
   }
 
   private void announce(@Nullable KeyValue pair, long revision) {
-    Candidate next = pair == null ? null : Candidate.of(pair);
+    CandidateVersion next = pair == null ? null : CandidateVersion.of(pair);
     boolean changed = !Objects.equals(next, leader);
     leader = next;
     if (pair != null && changed) {

@@ -12,9 +12,9 @@ import dev.balsa.kv.responses.TickResponse;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.node.Counter;
 import dev.balsa.node.NodeStatus;
-import dev.balsa.node.timing.NodeTimings;
+import dev.balsa.node.NodeTimings;
 import dev.balsa.server.config.Version;
-import dev.balsa.server.limits.OpenFiles;
+import dev.balsa.server.limits.DescriptorLimit;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.server.watch.WatchService;
@@ -235,9 +235,9 @@ public final class EtcdMetrics {
                 "process_cpu_seconds_total",
                 "CPU time used by the process.",
                 PrometheusText.seconds(cpu.toNanos())));
-    long filesMax = OpenFiles.max();
+    long filesMax = DescriptorLimit.max();
     if (filesMax > 0) {
-      long open = OpenFiles.open();
+      long open = DescriptorLimit.open();
       out.gauge("process_open_fds", "Open file descriptors.", open);
       out.gauge("process_max_fds", "The limit on open file descriptors.", filesMax);
       out.gauge("os_fd_used", "The same as process_open_fds.", open);

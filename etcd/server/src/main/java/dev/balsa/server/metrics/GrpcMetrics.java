@@ -2,7 +2,7 @@ package dev.balsa.server.metrics;
 
 import static dev.balsa.server.metrics.PrometheusText.label;
 
-import dev.balsa.node.timing.DurationHistogram;
+import dev.balsa.node.DurationHistogram;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RpcMethod;

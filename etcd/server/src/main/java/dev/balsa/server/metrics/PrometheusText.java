@@ -1,6 +1,6 @@
 package dev.balsa.server.metrics;
 
-import dev.balsa.node.timing.DurationHistogram;
+import dev.balsa.node.DurationHistogram;
 import dev.balsa.telemetry.Metric;
 import java.math.BigDecimal;
 import java.util.NavigableMap;

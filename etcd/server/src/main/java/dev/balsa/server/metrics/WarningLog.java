@@ -6,8 +6,8 @@ import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.LogRateLimiter;
 import dev.balsa.net.tls.Certificates;
 import dev.balsa.net.tls.CurrentCertificates;
-import dev.balsa.node.timing.NodeTimings;
-import dev.balsa.server.limits.OpenFiles;
+import dev.balsa.node.NodeTimings;
+import dev.balsa.server.limits.DescriptorLimit;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.Interceptor;
 import dev.balsa.server.rpc.RpcMethod;
@@ -68,7 +68,7 @@ public final class WarningLog implements Interceptor, AutoCloseable {
     StoreView view = member.store().view();
     warnings.quota(view.sizeBytes(), view.quotaBytes(member.limits()));
     if (rounds++ % ROUNDS_PER_FULL_READING == 0) {
-      warnings.openFiles(OpenFiles.open(), OpenFiles.max());
+      warnings.openFiles(DescriptorLimit.open(), DescriptorLimit.max());
       Stream.concat(
               clientCertificates.stream().map(Certificates::poll),
               member.peerCertificates().get().stream())

@@ -2,7 +2,7 @@ package dev.balsa.server.metrics;
 
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.PeerConnectionStatus;
-import dev.balsa.node.timing.DurationHistogram;
+import dev.balsa.node.DurationHistogram;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;

@@ -337,10 +337,13 @@ public final class StoreAccess {
    *
    * @param rule throws a {@link KvException} to deny access; may run on another thread
    */
-  public void access(Call call, Caller caller, Consumer<Access> rule, Consumer<Verdict> then) {
-    Consumer<Verdict> recheck = _ -> latestAccess(call, caller, rule, then);
-    Consumer<Verdict> decide = local -> (local.rejection() == null ? then : recheck).accept(local);
-    readers.read(call, member.store().view(), view -> Verdict.of(view, caller, rule), decide);
+  public void access(
+      Call call, Caller caller, Consumer<Access> rule, Consumer<AccessDecision> then) {
+    Consumer<AccessDecision> recheck = _ -> latestAccess(call, caller, rule, then);
+    Consumer<AccessDecision> decide =
+        local -> (local.rejection() == null ? then : recheck).accept(local);
+    readers.read(
+        call, member.store().view(), view -> AccessDecision.of(view, caller, rule), decide);
   }
 
   /** Throws a {@link KvException} if a long-running call has lost its permission. */
@@ -355,8 +358,8 @@ public final class StoreAccess {
 
   /** Like {@link #access(Call, Caller, Consumer, Consumer)}, after a linearizable read. */
   public void latestAccess(
-      Call call, Caller caller, Consumer<Access> rule, Consumer<Verdict> then) {
-    Function<StoreView, Verdict> check = view -> Verdict.of(view, caller, rule);
+      Call call, Caller caller, Consumer<Access> rule, Consumer<AccessDecision> then) {
+    Function<StoreView, AccessDecision> check = view -> AccessDecision.of(view, caller, rule);
     read(call, view -> readers.read(call, view, check, then));
   }
 

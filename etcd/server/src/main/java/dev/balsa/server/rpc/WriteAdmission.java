@@ -6,8 +6,6 @@ import dev.balsa.node.NodeLimits;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.server.limits.Limit;
 import dev.balsa.server.limits.LimitTracker;
-import dev.balsa.server.writes.ApplyCost;
-import dev.balsa.server.writes.WriteWindow;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;

@@ -60,7 +60,9 @@ final class GrpcHeaders {
     return null;
   }
 
-  /** Accepts a subtype or parameters, but not another protocol such as {@code application/grpc-web}. */
+  /**
+   * Accepts a subtype or parameters, but not another protocol such as {@code application/grpc-web}.
+   */
   private static boolean isGrpc(AsciiString type) {
     return type.startsWith(GRPC)
         && (type.length() == GRPC.length() || "+;".indexOf(type.charAt(GRPC.length())) >= 0);

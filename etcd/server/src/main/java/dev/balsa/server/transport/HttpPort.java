@@ -200,10 +200,10 @@ public final class HttpPort implements AutoCloseable {
   }
 
   private static EventLoopGroup group(int threads, String name, boolean epoll) {
-    ThreadFactory named = new DefaultThreadFactory(name, true);
+    ThreadFactory threadFactory = new DefaultThreadFactory(name, true);
     ThreadFactory factory =
         loop ->
-            named.newThread(() -> {
+            threadFactory.newThread(() -> {
               BlockingGuard.forbidOnThisThread();
               loop.run();
             });

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.PeerConnectionStatus.State;
 import dev.balsa.net.tls.SelfSignedCa;
-import dev.balsa.node.timing.NodeTimings;
+import dev.balsa.node.NodeTimings;
 import dev.balsa.testing.Rounds;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;

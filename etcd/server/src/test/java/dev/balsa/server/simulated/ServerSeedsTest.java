@@ -8,7 +8,7 @@ import dev.balsa.server.comparison.RandomRequests;
 import dev.balsa.server.simulated.ClientCall.Request;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.faults.Nemesis;
-import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.simulator.plan.Fault;
@@ -118,7 +118,7 @@ class ServerSeedsTest {
     nemesis.end();
     world.network().healAll();
     world.network().calm();
-    world.machines().forEach(Machine::heal);
+    world.machines().forEach(SimMachine::heal);
     world.runUntil(2 * FAULTS_NANOS);
     // No later write helps these watches to catch up.
     String last = "create_request{range_end:'\\000' start_revision:" + cluster.revision() + "}";

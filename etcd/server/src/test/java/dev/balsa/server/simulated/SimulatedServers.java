@@ -31,7 +31,7 @@ import dev.balsa.server.simulated.ClientCall.Request;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.faults.Nemesis;
 import dev.balsa.simulator.machine.Incarnation;
-import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.simulator.plan.Fault;
@@ -106,7 +106,7 @@ final class SimulatedServers implements World.Observer, AutoCloseable {
     if (configuration.upgraded()) {
       world.machines().forEach(machine -> machine.install(LevelPlan.NEW));
     }
-    world.machines().forEach(Machine::start);
+    world.machines().forEach(SimMachine::start);
     await("a leader", () -> world.leader() != null);
     if (configuration.upgraded()) {
       new Nemesis(world, delays).upgrades().raise(world::machines, delays);
@@ -185,16 +185,16 @@ final class SimulatedServers implements World.Observer, AutoCloseable {
   public void committed(long index) {}
 
   @Override
-  public void truncating(Machine machine) {}
+  public void truncating(SimMachine machine) {}
 
   @Override
-  public void syncingSnapshot(Machine machine) {}
+  public void syncingSnapshot(SimMachine machine) {}
 
   @Override
-  public void diskFull(Machine machine) {}
+  public void diskFull(SimMachine machine) {}
 
   @Override
-  public boolean hasOpenRequests(Machine machine) {
+  public boolean hasOpenRequests(SimMachine machine) {
     return false;
   }
 

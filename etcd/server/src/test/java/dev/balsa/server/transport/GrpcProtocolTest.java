@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.etcd.rpc.PutRequest;
+import dev.balsa.server.GrpcTestServer;
 import dev.balsa.server.TestServer;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.GrpcSettings;
@@ -17,9 +18,8 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.EOFException;
-import dev.balsa.server.GrpcTestServer;
+import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
 import java.util.Map;
@@ -243,15 +243,15 @@ class GrpcProtocolTest {
     }
   }
 
-
   /** grpc-go measures the bandwidth with one ping per round trip for as long as data arrives. */
   @Test
   void pingsDuringALongResponseAreNoFlood() throws IOException {
-    ServerSettings settings = TestSettings.SERVER.with(new GrpcSettings(100, 3_600_000, 0, 0));
+    ServerSettings settings = TestSettings.SERVER.withGrpc(new GrpcSettings(100, 3_600_000, 0, 0));
     try (GrpcTestServer port = new GrpcTestServer(new TestServer(settings));
         RawHttp2 client = new RawHttp2(port.served)) {
       port.put("k", 10_000);
-      client.send(RawHttp2.SETTINGS, 0, 0, new byte[] {0, 4, 0, 0, 0, 100}); // a window of 100 bytes
+      client.send(
+          RawHttp2.SETTINGS, 0, 0, new byte[] {0, 4, 0, 0, 0, 100}); // a window of 100 bytes
       client.open(1, "KV/Range");
       client.data(1, GrpcTestServer.ALL);
       for (int roundTrip = 0; roundTrip < 10; roundTrip++) {
@@ -267,14 +267,14 @@ class GrpcProtocolTest {
   void slowFloodOfTableSizesEndsTheConnection() throws IOException {
     try (TestServer served = new TestServer();
         RawHttp2 client = new RawHttp2(served)) {
-      assertThatThrownBy(() -> {
-            for (int i = 0; i < 100; i++) {
-              client.send(RawHttp2.SETTINGS, 0, 0, new byte[] {0, 1, 0, 0, (byte) (i % 2), 0});
-              client.sync();
-            }
-          })
+      assertThatThrownBy(
+              () -> {
+                for (int i = 0; i < 100; i++) {
+                  client.send(RawHttp2.SETTINGS, 0, 0, new byte[] {0, 1, 0, 0, (byte) (i % 2), 0});
+                  client.sync();
+                }
+              })
           .isInstanceOfAny(EOFException.class, SocketException.class);
     }
   }
-
 }

@@ -148,26 +148,26 @@ final class Acquisition {
    */
   private boolean leaveUnlessAdmitted(LeasedKey key) throws InterruptedException {
     Deadline limit = Deadline.after(context.threads(), LEAVE_TIMEOUT);
-    Signal moved = new Signal();
-    KeyValue gone = null;
+    Signal signal = new Signal();
+    KeyValue keyValue = null;
     try {
       while (key.isHeld() && !limit.hasExpired()) {
         KeyValue oldest = queue.oldest();
         if (queue.admits(key)) {
           return true;
         }
-        if (oldest == null || oldest.equals(gone)) {
-          moved.await(limit);
+        if (oldest == null || oldest.equals(keyValue)) {
+          signal.await(limit);
         } else if (mayHaveLeft(key, oldest, limit)) {
           return false;
         } else {
-          gone = oldest;
-          queue.addObserver(moved);
+          keyValue = oldest;
+          queue.addObserver(signal);
         }
       }
       return false;
     } finally {
-      queue.removeObserver(moved);
+      queue.removeObserver(signal);
     }
   }
 

@@ -268,11 +268,11 @@ public final class ElectionRecipe implements LeaderElection {
   }
 
   private void observe(Consumer<Optional<String>> listener) {
-    Signal moved = new Signal();
-    observers.add(moved);
+    Signal signal = new Signal();
+    observers.add(signal);
     WaitQueue queue = WaitQueue.open(context, WaitQueue.Kind.EXCLUSIVE, prefix);
     try (queue) {
-      queue.addObserver(moved);
+      queue.addObserver(signal);
       queue.load();
       boolean hasReported = false;
       KeyValue reported = null;
@@ -285,13 +285,13 @@ public final class ElectionRecipe implements LeaderElection {
           reported = leader;
           report(listener, leader);
         } else {
-          moved.await(context.noDeadline());
+          signal.await(context.noDeadline());
         }
       }
     } catch (InterruptedException | RuntimeException failure) {
       closeAfter(failure);
     } finally {
-      queue.removeObserver(moved);
+      queue.removeObserver(signal);
     }
   }
 

@@ -65,10 +65,12 @@ final class ConnectionLog implements NetListener {
           LOG.log(again ? Level.INFO : Level.DEBUG, line("connected to", made.member()));
         }
       }
-      case NetEvent.Disconnected gone -> {
-        if (gone.direction() == Direction.OUTBOUND) {
-          lost.add(gone.member());
-          LOG.log(Level.INFO, line("lost its connection to", gone.member()) + ": " + gone.text());
+      case NetEvent.Disconnected disconnected -> {
+        if (disconnected.direction() == Direction.OUTBOUND) {
+          lost.add(disconnected.member());
+          LOG.log(
+              Level.INFO,
+              line("lost its connection to", disconnected.member()) + ": " + disconnected.text());
         }
       }
       case NetEvent.Rejected rejected -> log(rejected);

@@ -31,7 +31,7 @@ final class MemberLog implements NodeObserver {
   private final BiConsumer<Level, String> lines;
   private volatile @Nullable Supplier<NodeStatus> status;
 
-  // Confined to the consensus thread.
+  // Confined to the consensus loop.
   private final Map<Long, FollowerLog> followers = new HashMap<>();
   private long checkedNanos;
 

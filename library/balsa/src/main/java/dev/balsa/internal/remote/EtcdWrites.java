@@ -34,7 +34,7 @@ import java.util.concurrent.CompletableFuture;
 final class EtcdWrites implements Writes {
   private static final int EPOCH_TTL_SECONDS = 300;
 
-  private final Connection connection;
+  private final FailoverConnection connection;
   private final EventLoop loop;
   private final Bytes epochKey;
   private final KeyOrder order;
@@ -44,7 +44,7 @@ final class EtcdWrites implements Writes {
 
   private long epochLease;
 
-  EtcdWrites(Connection connection, EventLoop loop, Bytes epochKey) {
+  EtcdWrites(FailoverConnection connection, EventLoop loop, Bytes epochKey) {
     this.connection = connection;
     this.loop = loop;
     this.epochKey = epochKey;
@@ -128,7 +128,7 @@ final class EtcdWrites implements Writes {
             : request;
     // A timeout that is too short would turn a late write into an unknown outcome.
     int timeoutMillis =
-        Math.max(Connection.remainingMillis(deadline), connection.timeoutMillis() / 4);
+        Math.max(FailoverConnection.remainingMillis(deadline), connection.timeoutMillis() / 4);
     loop.when(
         connection.attempt((transport, millis) -> transport.call(guarded, millis), timeoutMillis),
         response -> {
@@ -142,24 +142,24 @@ final class EtcdWrites implements Writes {
           }
         },
         failure -> {
-          Kind kind = Connection.kind(failure);
-          if (Connection.isAmbiguous(failure)) {
-            fence(revision, () -> end.completeExceptionally(Connection.unknown(failure)));
+          Kind kind = FailoverConnection.kind(failure);
+          if (FailoverConnection.isAmbiguous(failure)) {
+            fence(revision, () -> end.completeExceptionally(FailoverConnection.unknown(failure)));
           } else if (request instanceof RequestOp && is(failure, KvError.NO_SPACE)) {
             // etcd applies the write that exceeds its quota, and then reports this error.
-            end.completeExceptionally(Connection.unknown(failure));
+            end.completeExceptionally(FailoverConnection.unknown(failure));
           } else if (kind == Kind.NOT_SENT || kind == Kind.OVERLOADED) {
             loop.backOff(
                 attempts,
                 () -> {
                   if (deadline.hasExpired()) {
-                    end.completeExceptionally(Connection.rejected(failure));
+                    end.completeExceptionally(FailoverConnection.rejected(failure));
                   } else {
                     send(request, deadline, attempts + 1, end);
                   }
                 });
           } else {
-            end.completeExceptionally(Connection.rejected(failure));
+            end.completeExceptionally(FailoverConnection.rejected(failure));
           }
         });
   }

@@ -50,13 +50,13 @@ public final class RemoteBackend implements Backend {
   private static final System.Logger LOG = AsyncLogger.of(RemoteBackend.class);
   private static final long RELEASE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private final Transport transport;
+  private final ClientTransport transport;
   private final ApplicationThreads threads;
-  private final ClientSettings settings;
+  private final RemoteSettings settings;
   private final Bytes leasePrefix;
   private final RequestObservers observers;
   private final EventLoop loop;
-  private final Connection connection;
+  private final FailoverConnection connection;
   private final RemoteWatches watches;
   private final Lazy<Writes> writes;
   private final Quota pendingRequests = new Quota(PENDING_REQUESTS_MAX);
@@ -64,7 +64,8 @@ public final class RemoteBackend implements Backend {
   private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
 
   /** Creates a backend that owns the transport. It sends no request until it is used. */
-  public RemoteBackend(Transport transport, ApplicationThreads threads, ClientSettings settings) {
+  public RemoteBackend(
+      ClientTransport transport, ApplicationThreads threads, RemoteSettings settings) {
     this.transport = transport;
     this.threads = threads;
     this.settings = settings;
@@ -72,7 +73,7 @@ public final class RemoteBackend implements Backend {
         KeyLayout.inNamespace(settings.namespace(), KeyLayout.leases(threads.randomId()));
     this.observers = new RequestObservers(threads);
     this.loop = new EventLoop(threads);
-    this.connection = new Connection(transport, threads, loop, settings);
+    this.connection = new FailoverConnection(transport, threads, loop, settings);
     this.watches = new RemoteWatches(connection, loop);
     this.writes = new Lazy<>(loop, this::selectProtocol);
   }
@@ -88,10 +89,10 @@ public final class RemoteBackend implements Backend {
 
   private CompletableFuture<Writes> selectProtocol() {
     return connection
-        .retry(Transport::openSession, connection.deadline(connection.attemptMillis()))
+        .retry(ClientTransport::openSession, connection.deadline(connection.attemptMillis()))
         .handle((session, thrown) -> {
           if (stopped.isDone()) {
-            throw Connection.closed();
+            throw FailoverConnection.closed();
           }
           if (thrown == null) {
             return new SessionWrites(connection, loop, threads, session);
@@ -138,7 +139,7 @@ public final class RemoteBackend implements Backend {
         });
     loop.execute(() -> {
       if (stopped.isDone()) {
-        result.completeExceptionally(Connection.closed());
+        result.completeExceptionally(FailoverConnection.closed());
       } else {
         request.accept(deadline, result);
       }
@@ -275,7 +276,7 @@ public final class RemoteBackend implements Backend {
                         ? CompletableFuture.completedFuture(Math.max(0, ttlSeconds))
                         : confirm(lease).thenApply(exists -> exists ? ttlSeconds : 0L)),
             result::complete,
-            failure -> result.completeExceptionally(Connection.rejected(failure))));
+            failure -> result.completeExceptionally(FailoverConnection.rejected(failure))));
     return result;
   }
 

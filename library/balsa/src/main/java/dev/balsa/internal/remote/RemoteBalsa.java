@@ -19,11 +19,12 @@ public final class RemoteBalsa extends BalsaInstance {
   private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<>();
 
   /** Creates a client that owns the transport. It sends no request until it is used. */
-  public RemoteBalsa(Transport transport, ApplicationThreads threads, ClientSettings settings) {
+  public RemoteBalsa(
+      ClientTransport transport, ApplicationThreads threads, RemoteSettings settings) {
     this(new RemoteBackend(transport, threads, settings), settings);
   }
 
-  private RemoteBalsa(RemoteBackend backend, ClientSettings settings) {
+  private RemoteBalsa(RemoteBackend backend, RemoteSettings settings) {
     super(backend, settings.namespace(), null, settings.leaseSeconds(), settings.name());
     this.backend = backend;
   }

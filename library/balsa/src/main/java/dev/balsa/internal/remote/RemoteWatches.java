@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * to the event loop, except for the methods of {@link Watch}.
  */
 final class RemoteWatches {
-  private final Connection connection;
+  private final FailoverConnection connection;
   private final EventLoop loop;
   private final Set<RemoteWatch> watches = new LinkedHashSet<>();
   private @Nullable SharedStream stream;
@@ -44,7 +44,7 @@ final class RemoteWatches {
   private boolean isVerifying;
   private boolean isClosed;
 
-  RemoteWatches(Connection connection, EventLoop loop) {
+  RemoteWatches(FailoverConnection connection, EventLoop loop) {
     this.connection = connection;
     this.loop = loop;
     connection.onClusterChange(this::restored);
@@ -56,7 +56,7 @@ final class RemoteWatches {
     loop.execute(() -> {
       watches.add(watch);
       if (isClosed) {
-        watch.fail(Connection.closed());
+        watch.fail(FailoverConnection.closed());
       } else {
         watch.start();
       }
@@ -122,7 +122,7 @@ final class RemoteWatches {
   void close() {
     isClosed = true;
     reopen();
-    List.copyOf(watches).forEach(watch -> watch.fail(Connection.closed()));
+    List.copyOf(watches).forEach(watch -> watch.fail(FailoverConnection.closed()));
   }
 
   private final class RemoteWatch implements Watch {
@@ -251,7 +251,7 @@ final class RemoteWatches {
   private final class SharedStream implements WatchReceiver {
     private final Map<Long, RemoteWatch> byId = new HashMap<>();
     private final Queue<Long> unanswered = new ArrayDeque<>();
-    private final Transport.WatchStream sender = connection.watch(this);
+    private final ClientTransport.WatchStream sender = connection.watch(this);
     private boolean isRevisionChecked;
 
     void create(RemoteWatch watch, WatchRequest request) {

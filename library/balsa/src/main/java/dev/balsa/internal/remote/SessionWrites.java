@@ -27,11 +27,11 @@ import java.util.concurrent.CompletableFuture;
  * server builds the log entries itself. It also chooses the limits and measures the time.
  */
 final class SessionWrites implements Writes {
-  private final Connection connection;
+  private final FailoverConnection connection;
   private final ClientSession session;
 
   /** The newest session. {@link ClientSession} has no numbered command in flight for older ones. */
-  private Transport.Session current;
+  private ClientTransport.Session current;
 
   private long sessionCount;
 
@@ -41,7 +41,10 @@ final class SessionWrites implements Writes {
    * @param first the session that was opened to find out whether the server is Balsa
    */
   SessionWrites(
-      Connection connection, EventLoop loop, ApplicationThreads threads, Transport.Session first) {
+      FailoverConnection connection,
+      EventLoop loop,
+      ApplicationThreads threads,
+      ClientTransport.Session first) {
     this.connection = connection;
     this.current = first;
     NodeLimits.Timeouts timeouts = NodeLimits.DEFAULT.timeouts();
@@ -109,10 +112,10 @@ final class SessionWrites implements Writes {
   }
 
   private CompletableFuture<SessionResult> open() {
-    CompletableFuture<Transport.Session> opened =
+    CompletableFuture<ClientTransport.Session> opened =
         sessionCount == 0
             ? CompletableFuture.completedFuture(current)
-            : attempt(Transport::openSession);
+            : attempt(ClientTransport::openSession);
     return opened.thenApply(next -> {
       current = next;
       return new SessionResult.Opened(++sessionCount);
@@ -121,10 +124,10 @@ final class SessionWrites implements Writes {
 
   private CompletableFuture<SessionResult> execute(SessionCommand.Numbered numbered) {
     MachineCommand command = MachineCommand.decode(numbered.command());
-    Transport.Operation operation =
+    ClientTransport.Operation operation =
         command == null
-            ? new Transport.Operation.Write(Commands.decodeRequest(numbered.command()))
-            : new Transport.Operation.Apply(command.machine(), command.command());
+            ? new ClientTransport.Operation.Write(Commands.decodeRequest(numbered.command()))
+            : new ClientTransport.Operation.Apply(command.machine(), command.command());
     return attempt((transport, millis) ->
         transport.execute(
             current, numbered.number(), numbered.acknowledgedBelow(), operation, millis));
@@ -134,7 +137,7 @@ final class SessionWrites implements Writes {
     return attempt((transport, millis) -> transport.closeSession(current, millis));
   }
 
-  private <T> CompletableFuture<T> attempt(Connection.Call<T> call) {
+  private <T> CompletableFuture<T> attempt(FailoverConnection.Call<T> call) {
     return connection.attempt(call, connection.attemptMillis());
   }
 

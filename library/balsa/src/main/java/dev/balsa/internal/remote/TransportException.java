@@ -2,7 +2,7 @@ package dev.balsa.internal.remote;
 
 import org.jspecify.annotations.Nullable;
 
-/** Signals that a call of a {@link Transport} ended without a response from the store. */
+/** Signals that a call of a {@link ClientTransport} ended without a response from the store. */
 public final class TransportException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

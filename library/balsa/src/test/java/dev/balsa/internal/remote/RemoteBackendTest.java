@@ -45,7 +45,7 @@ class RemoteBackendTest {
   private final ScriptedTransport server = new ScriptedTransport();
   private final RemoteBackend backend =
       new RemoteBackend(
-          server, RealThreads.INSTANCE, new ClientSettings("test", 600_000, 10, false, null));
+          server, RealThreads.INSTANCE, new RemoteSettings("test", 600_000, 10, false, null));
   private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
   @AfterEach
@@ -58,7 +58,7 @@ class RemoteBackendTest {
 
   @Test
   void requireExactlyOnceRejectsEtcd() {
-    var settings = new ClientSettings("test", 600_000, 10, true, null);
+    var settings = new RemoteSettings("test", 600_000, 10, true, null);
     try (RemoteBalsa client = new RemoteBalsa(server, RealThreads.INSTANCE, settings)) {
       assertRejected(client.backend().write(PUT), Reason.UNSUPPORTED, "requireExactlyOnce");
       assertThatThrownBy(() -> client.waitUntilReady(ofSeconds(30)))

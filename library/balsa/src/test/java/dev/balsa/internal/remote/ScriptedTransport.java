@@ -12,7 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** An etcd server whose responses a test supplies one at a time. */
-final class ScriptedTransport implements Transport {
+final class ScriptedTransport implements ClientTransport {
   /** A unary call that waits for its response. */
   record Call(Request request, CompletableFuture<Response> response) {}
 

@@ -178,7 +178,7 @@ public final class GrpcClientBuilder implements ClientBuilder {
 
   private Balsa open() {
     var settings =
-        new dev.balsa.internal.remote.ClientSettings(
+        new dev.balsa.internal.remote.RemoteSettings(
             processName(),
             (int) requestTimeout.toMillis(),
             (int) leaseTtl.toSeconds(),

@@ -12,7 +12,7 @@ import dev.balsa.etcd.session.OpenSessionRequest;
 import dev.balsa.etcd.session.OpenSessionResponse;
 import dev.balsa.etcd.session.SessionResponse;
 import dev.balsa.internal.backend.Backend;
-import dev.balsa.internal.remote.Transport;
+import dev.balsa.internal.remote.ClientTransport;
 import dev.balsa.internal.remote.TransportException;
 import dev.balsa.internal.remote.WatchReceiver;
 import dev.balsa.kv.Commands;
@@ -35,7 +35,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the requests of a client over an {@link EtcdClient} that has a single connection. */
-final class GrpcTransport implements Transport {
+final class GrpcTransport implements ClientTransport {
   private static final Rpc<OpenSessionRequest, OpenSessionResponse> OPEN_SESSION =
       Rpc.write("balsa.Session/Open", OpenSessionResponse.getDefaultInstance());
   private static final Rpc<ExecuteRequest, SessionResponse> EXECUTE =

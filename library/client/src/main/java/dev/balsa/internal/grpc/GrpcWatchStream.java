@@ -9,7 +9,7 @@ import dev.balsa.etcd.rpc.WatchCancelRequest;
 import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
-import dev.balsa.internal.remote.Transport;
+import dev.balsa.internal.remote.ClientTransport;
 import dev.balsa.internal.remote.TransportException;
 import dev.balsa.internal.remote.WatchReceiver;
 import dev.balsa.kv.requests.KvError;
@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** One {@code Watch} call. It reads the next message only when the previous one is delivered. */
-final class GrpcWatchStream implements Transport.WatchStream {
+final class GrpcWatchStream implements ClientTransport.WatchStream {
   private final EtcdClient client;
   private final WatchReceiver receiver;
   private final Consumer<WatchResponse> checkCluster;

@@ -7,7 +7,7 @@ import dev.balsa.ClientBuilder;
 import dev.balsa.core.Bytes;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.MemberCommand;
-import dev.balsa.internal.remote.Transport;
+import dev.balsa.internal.remote.ClientTransport;
 import dev.balsa.internal.remote.TransportException;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.PutRequest;
@@ -110,7 +110,7 @@ class FailoverTest {
   void aMemberWithoutALeaderEndsTheWatchStreamAndRejectsWrites() throws Exception {
     var builder = new GrpcClientBuilder();
     builder.endpoints(cluster.member(follower).endpoint()).requestTimeout(Await.TIMEOUT);
-    try (Transport transport = builder.openTransport()) {
+    try (ClientTransport transport = builder.openTransport()) {
       WatchEvents events = watch(transport);
       cluster.kill(leader, follower % 3 + 1);
       assertThat(events.next()).isEqualTo("closed NOT_SENT");
@@ -127,7 +127,7 @@ class FailoverTest {
     try (LocalCluster other = LocalCluster.start(1, etcd(), directory)) {
       var builder = new GrpcClientBuilder();
       builder.endpoints(cluster.member(leader).endpoint(), other.member(1).endpoint());
-      try (Transport transport = builder.openTransport()) {
+      try (ClientTransport transport = builder.openTransport()) {
         Await.result(transport.call(RangeRequest.of(KEY), MILLIS));
         transport.failOver();
         assertThat(Await.failure(transport.call(RangeRequest.of(KEY), MILLIS)))
@@ -141,7 +141,7 @@ class FailoverTest {
     }
   }
 
-  private static WatchEvents watch(Transport transport) {
+  private static WatchEvents watch(ClientTransport transport) {
     var events = new WatchEvents();
     transport.watch(events).create(new WatchRequest(KeyRange.ALL, 0, 1, Set.of()));
     assertThat(events.next()).isEqualTo("created 1");

@@ -24,8 +24,8 @@ import dev.balsa.etcd.rpc.AuthUserGrantRoleRequest;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.BalsaStartException.Kind;
 import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.remote.ClientTransport;
 import dev.balsa.internal.remote.RemoteBalsa;
-import dev.balsa.internal.remote.Transport;
 import dev.balsa.internal.remote.TransportException;
 import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.kv.requests.Compare;
@@ -173,7 +173,7 @@ abstract class SecureClusterChecks {
 
   @Test
   void convertsRequestsAndResponses() throws Exception {
-    Transport ann = open(builder("ann"));
+    ClientTransport ann = open(builder("ann"));
     Bytes key = Bytes.utf8("a-convert");
     Bytes value = Bytes.utf8("value");
     long lease = call(ann, new LeaseGrantRequest(0, 600)).as(LeaseGrantResponse.class).id();
@@ -205,7 +205,7 @@ abstract class SecureClusterChecks {
 
   @Test
   void renewsTheTokenForCallsAndKeepAlives() throws Exception {
-    Transport ann = open(builder("nobody").credentials("ann", "secret"));
+    ClientTransport ann = open(builder("nobody").credentials("ann", "secret"));
     invalidateTokens();
     long lease = call(ann, new LeaseGrantRequest(0, 600)).as(LeaseGrantResponse.class).id();
     invalidateTokens();
@@ -218,7 +218,7 @@ abstract class SecureClusterChecks {
   void keepsLocksAndListenersWhileThePasswordChanges() throws Exception {
     var password = new AtomicReference<>("secret");
     var logins = new AtomicInteger();
-    Transport transport =
+    ClientTransport transport =
         open(
             builder("nobody")
                 .credentials(() -> {
@@ -227,7 +227,7 @@ abstract class SecureClusterChecks {
                   }
                   return new Credentials("ann", password.get());
                 }));
-    var settings = new dev.balsa.internal.remote.ClientSettings("ann", MILLIS, 600, false, "n");
+    var settings = new dev.balsa.internal.remote.RemoteSettings("ann", MILLIS, 600, false, "n");
     var heard = new CompletableFuture<Object>();
     try (Balsa client = new RemoteBalsa(transport, RealThreads.INSTANCE, settings);
         var hold = client.lock("lock").acquire();
@@ -256,9 +256,9 @@ abstract class SecureClusterChecks {
 
   @Test
   void reopensAWatchStreamOnlyIfItsTokenIsTheProblem() throws Exception {
-    Transport ann = open(builder("nobody").credentials("ann", "secret"));
+    ClientTransport ann = open(builder("nobody").credentials("ann", "secret"));
     var first = new WatchEvents();
-    Transport.WatchStream stream = ann.watch(first);
+    ClientTransport.WatchStream stream = ann.watch(first);
     stream.create(watch("forbidden", 1));
     stream.create(watch("a-watched", 2));
     assertThat(first.next()).startsWith("rejected").endsWith("permission denied");
@@ -281,7 +281,7 @@ abstract class SecureClusterChecks {
   @Test
   void newConnectionsUseRenewedCertificates() throws Exception {
     install("ann", "renewed");
-    Transport transport = open(builder("renewed"));
+    ClientTransport transport = open(builder("renewed"));
     var put = PutRequest.of(Bytes.utf8("root-only"), Bytes.EMPTY);
     assertThat(error(transport, put)).isEqualTo(KvError.PERMISSION_DENIED);
 
@@ -322,8 +322,8 @@ abstract class SecureClusterChecks {
         .leaseTtl(Await.TIMEOUT);
   }
 
-  private Transport open(ClientBuilder builder) {
-    Transport transport = ((GrpcClientBuilder) builder).openTransport();
+  private ClientTransport open(ClientBuilder builder) {
+    ClientTransport transport = ((GrpcClientBuilder) builder).openTransport();
     resources.add(transport);
     return transport;
   }
@@ -338,11 +338,11 @@ abstract class SecureClusterChecks {
         KeyRange.of(Bytes.utf8(key), Bytes.EMPTY), 0, id, Set.of(WatchRequest.Option.PREV_KV));
   }
 
-  private static Response call(Transport transport, Request request) throws Exception {
+  private static Response call(ClientTransport transport, Request request) throws Exception {
     return Await.result(transport.call(request, MILLIS));
   }
 
-  private static KvError error(Transport transport, Request request) {
+  private static KvError error(ClientTransport transport, Request request) {
     Throwable failure = Await.failure(transport.call(request, MILLIS));
     assertThat(failure).isInstanceOf(KvException.class);
     return ((KvException) failure).error();

@@ -25,7 +25,7 @@ final class Cluster {
       List.of("pizza", "ramen", "tacos", "curry", "salad", "sushi", "pasta", "dosa");
 
   private final Stage stage;
-  private final List<Node> nodes = new ArrayList<>();
+  private final List<StudentNode> nodes = new ArrayList<>();
   private final Figure2 rules;
   private final SafetyProperties safety = new SafetyProperties(this::violated);
   private final Observer observer;
@@ -52,9 +52,9 @@ final class Cluster {
 
     default void delivering() {}
 
-    default void running(Node node, Move.Kind cause, @Nullable Envelope received) {}
+    default void running(StudentNode node, Move.Kind cause, @Nullable Envelope received) {}
 
-    default void turned(Node node, Turn turn) {}
+    default void turned(StudentNode node, Turn turn) {}
 
     default void sent(Envelope envelope) {}
 
@@ -70,7 +70,7 @@ final class Cluster {
     this.observer = observer;
     this.rules = new Figure2(stage, size, this::departed);
     for (int id = 1; id <= size; id++) {
-      nodes.add(new Node(id, size, solution));
+      nodes.add(new StudentNode(id, size, solution));
     }
     try {
       nodes.forEach(node -> turn(node, Move.Kind.RESTART, null, node::start));
@@ -79,7 +79,7 @@ final class Cluster {
     }
   }
 
-  List<Node> nodes() {
+  List<StudentNode> nodes() {
     return nodes;
   }
 
@@ -92,8 +92,9 @@ final class Cluster {
   }
 
   /** Returns the nodes that form a majority and can reach each other; empty if there are none. */
-  List<Node> majority() {
-    List<Node> connected = nodes.stream().filter(node -> !cutOff.contains(node.id())).toList();
+  List<StudentNode> majority() {
+    List<StudentNode> connected =
+        nodes.stream().filter(node -> !cutOff.contains(node.id())).toList();
     return 2 * connected.size() > nodes.size() ? connected : List.of();
   }
 
@@ -161,11 +162,11 @@ final class Cluster {
       }
       case DUPLICATE -> inFlight.stream().filter(onLink(move)).forEach(delayed::add);
       case RELEASE -> take(delayed, onLink(move)).forEach(this::send);
-      case WAIT -> new Progress(this, stage).check();
+      case WAIT -> new LivenessCheck(this, stage).check();
     }
   }
 
-  private Node node(Move move) {
+  private StudentNode node(Move move) {
     return nodes.get(move.node() - 1);
   }
 
@@ -190,7 +191,7 @@ final class Cluster {
   }
 
   /** Expires a leader's heartbeat timer, or another node's election timer. */
-  void expireTimer(Node node) {
+  void expireTimer(StudentNode node) {
     if (node.state().isLeader()) {
       turn(node, Move.Kind.HEARTBEAT, null, node.server()::onHeartbeatTimeout);
     } else {
@@ -199,7 +200,7 @@ final class Cluster {
   }
 
   /** Sends a leader a command that differs from all earlier ones, and returns the command. */
-  String write(Node leader) {
+  String write(StudentNode leader) {
     int round = commands / LUNCHES.size();
     String command = LUNCHES.get(commands++ % LUNCHES.size()) + (round == 0 ? "" : round + 1);
     turn(leader, Move.Kind.WRITE, null, () -> leader.server().onClientCommand(command));
@@ -227,7 +228,7 @@ final class Cluster {
     inFlight = new ArrayList<>();
     observer.delivering();
     for (Envelope envelope : arriving) {
-      Node node = nodes.get(envelope.to() - 1);
+      StudentNode node = nodes.get(envelope.to() - 1);
       turn(
           node,
           Move.Kind.STEP,
@@ -254,7 +255,8 @@ final class Cluster {
     observer.sent(envelope);
   }
 
-  private void turn(Node node, Move.Kind cause, @Nullable Envelope received, Runnable handler) {
+  private void turn(
+      StudentNode node, Move.Kind cause, @Nullable Envelope received, Runnable handler) {
     observer.running(node, cause, received);
     Turn turn = node.run(cause, received, handler);
     observer.turned(node, turn);

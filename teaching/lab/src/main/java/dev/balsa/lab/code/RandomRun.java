@@ -74,7 +74,8 @@ final class RandomRun {
         .filter(node -> node.state().isLeader())
         .max(Comparator.comparingInt(node -> node.state().term()))
         .ifPresent(leader -> cluster.play(on(Move.Kind.ISOLATE, leader)));
-    Node successor = pick(cluster.majority().isEmpty() ? cluster.nodes() : cluster.majority());
+    StudentNode successor =
+        pick(cluster.majority().isEmpty() ? cluster.nodes() : cluster.majority());
     if (successor.state().isLeader()) {
       cluster.play(on(Move.Kind.HEARTBEAT, successor));
       steps(2);
@@ -91,7 +92,8 @@ final class RandomRun {
   }
 
   private void onLeader(Move.Kind kind) {
-    List<Node> leaders = cluster.nodes().stream().filter(node -> node.state().isLeader()).toList();
+    List<StudentNode> leaders =
+        cluster.nodes().stream().filter(node -> node.state().isLeader()).toList();
     if (!leaders.isEmpty()) {
       cluster.play(on(kind, pick(leaders)));
       steps(random.nextInt(3));
@@ -137,7 +139,7 @@ final class RandomRun {
     }
   }
 
-  private static Move on(Move.Kind kind, Node node) {
+  private static Move on(Move.Kind kind, StudentNode node) {
     return new Move(kind, node.id(), 0);
   }
 

@@ -56,7 +56,8 @@ record Search(Solution solution, Stage stage) {
    */
   StageResult check(StudentConsole console) {
     Cluster found = find(0, stage.runs()).orElseGet(() -> healthy());
-    Replay replay = new Replay(found.nodes().size(), found.failure() == null, console);
+    ReplayRecorder replay =
+        new ReplayRecorder(found.nodes().size(), found.failure() == null, console);
     Cluster again = play(found.nodes().size(), found.moves(), replay);
     if (!Objects.equals(
             found.failure() == null ? found.departure() : found.failure(), again.failure())

@@ -165,10 +165,10 @@ final class Lanes {
               .append("\" cy=\"")
               .append(length(y + BAR / 2))
               .append("\"/>\n");
-      case Exited ended -> {
+      case Exited exited -> {
         line(x - 5, y + BAR / 2 - 5, x + 5, y + BAR / 2 + 5, "end");
         line(x - 5, y + BAR / 2 + 5, x + 5, y + BAR / 2 - 5, "end");
-        beside(x, y + 15, ended.killed() ? "killed" : "stopped", "ended");
+        beside(x, y + 15, exited.killed() ? "killed" : "stopped", "ended");
       }
       case Committed committed -> {
         out.append("<rect class=\"").append(color(committed.term())).append("\" x=\"");

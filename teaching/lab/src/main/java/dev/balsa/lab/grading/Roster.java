@@ -91,11 +91,11 @@ final class Roster {
   private Graded select(List<Graded> uploads) {
     Graded newest = uploads.stream().reduce((a, b) -> b.isNewerThan(a) ? b : a).orElseThrow();
     Result result = newest.result();
-    Graded named = uploads.stream().filter(Graded::isReadable).findFirst().orElse(newest);
+    Graded graded = uploads.stream().filter(Graded::isReadable).findFirst().orElse(newest);
     String fileName = newest.upload().fileName();
     if (!newest.isReadable()) {
-      result = result.withStudent(student(named));
-      if (!named.isReadable() && !result.student().equals(Student.NONE)) {
+      result = result.withStudent(student(graded));
+      if (!graded.isReadable() && !result.student().equals(Student.NONE)) {
         result = result.withNote("student identified by the file name");
       }
     } else if (ZipListing.isZip(fileName) && !fileName.contains(result.student().srn())) {

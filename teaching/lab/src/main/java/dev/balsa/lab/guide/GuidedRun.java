@@ -126,7 +126,7 @@ public final class GuidedRun {
     } catch (IOException | RuntimeException failed) {
       failure = "This step failed: " + failed.getMessage() + ". Press q, then run the lab again.";
       report.print("FAIL " + failed.getMessage());
-    } catch (InterruptedException leaving) {
+    } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }

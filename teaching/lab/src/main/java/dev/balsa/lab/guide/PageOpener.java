@@ -36,7 +36,7 @@ final class PageOpener implements AutoCloseable {
       BuiltPage.open(fresh.address());
     } catch (IOException failed) {
       status = failed.getMessage();
-    } catch (InterruptedException leaving) {
+    } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }

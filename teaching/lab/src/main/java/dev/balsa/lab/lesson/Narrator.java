@@ -94,8 +94,8 @@ public final class Narrator implements NodeObserver {
           rejections.put(response.from(), response);
         }
       }
-      case Event.SnapshotTaken taken ->
-          output.accept("Took a snapshot through index " + taken.meta().index() + ".");
+      case Event.SnapshotTaken snapshotTaken ->
+          output.accept("Took a snapshot through index " + snapshotTaken.meta().index() + ".");
       case Event.SnapshotSent sent ->
           output.accept(
               address(sent.to())

@@ -91,7 +91,7 @@ public final class AtomicFile {
     Stamp present;
     try {
       present = Stamp.of(path);
-    } catch (NoSuchFileException gone) {
+    } catch (NoSuchFileException e) {
       expected = null;
       return "deleted";
     }

@@ -25,7 +25,7 @@ import dev.balsa.kv.responses.TickResponse;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.node.sessions.SessionCommand;
 import dev.balsa.node.sessions.SessionResult;
-import dev.balsa.server.text.CommandText;
+import dev.balsa.server.events.CommandText;
 import java.util.List;
 
 /** Applies the effects of a store command to the {@link StateFields}. Stateless. */

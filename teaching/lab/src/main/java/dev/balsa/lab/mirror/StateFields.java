@@ -2,8 +2,8 @@ package dev.balsa.lab.mirror;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.server.text.CommandText;
-import dev.balsa.server.text.PythonJson;
+import dev.balsa.server.events.CommandText;
+import dev.balsa.server.events.PythonJson;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -197,7 +197,7 @@ public final class EventMerger {
       stream.stateNanos = nanos;
     }
     boolean isMessage = kind.equals("send") || kind.equals("received");
-    EventLine happened =
+    EventLine eventLine =
         new EventLine(
             nanos,
             order++,
@@ -205,9 +205,9 @@ public final class EventMerger {
             member,
             isMessage ? pair(json.path("text").asString()) : "",
             fields);
-    held.add(happened);
+    held.add(eventLine);
     if (kind.equals("received")) {
-      arrivals.computeIfAbsent(happened.pair(), _ -> new ArrayDeque<>()).add(happened);
+      arrivals.computeIfAbsent(eventLine.pair(), _ -> new ArrayDeque<>()).add(eventLine);
     }
   }
 

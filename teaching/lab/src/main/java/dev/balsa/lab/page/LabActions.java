@@ -3,7 +3,7 @@ package dev.balsa.lab.page;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.faults.LocalCluster;
-import dev.balsa.faults.workload.Requests;
+import dev.balsa.faults.workload.TextRequests;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -95,7 +95,10 @@ public final class LabActions {
       try {
         cluster
             .client(node)
-            .call(Rpc.PUT, Requests.put(pair.getKey(), pair.getValue().asString()), WRITE_TIMEOUT);
+            .call(
+                Rpc.PUT,
+                TextRequests.put(pair.getKey(), pair.getValue().asString()),
+                WRITE_TIMEOUT);
       } catch (ClientException e) {
         String problem = e.responded() ? " returned an error: " : " did not respond: ";
         throw new IOException("node " + node + problem + e.reason(), e);

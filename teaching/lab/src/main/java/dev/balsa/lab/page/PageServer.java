@@ -193,21 +193,21 @@ public final class PageServer implements AutoCloseable {
     out.write((events.head() + "\n").getBytes(UTF_8));
     try {
       for (long place = 0; ; ) {
-        ClusterEvents.Batch portion = events.from(place);
+        ClusterEvents.Batch batch = events.from(place);
         StringBuilder text = new StringBuilder();
-        portion.lines().forEach(line -> text.append(line).append('\n'));
+        batch.lines().forEach(line -> text.append(line).append('\n'));
         text.append(
                 new JsonWriter()
                     .text("kind", "now")
-                    .number("nanos", portion.nanos())
+                    .number("nanos", batch.nanos())
                     .number("lag", EventMerger.HOLD_NANOS)
                     .end())
             .append('\n');
         out.write(text.toString().getBytes(UTF_8));
         out.flush();
-        place = portion.next();
+        place = batch.next();
       }
-    } catch (InterruptedException ending) {
+    } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }

@@ -85,7 +85,7 @@ public final class ProcessRegistry {
     handle.destroy();
     try {
       Signals.resume(handle.pid());
-    } catch (IOException gone) {
+    } catch (IOException e) {
       // A paused process must be resumed to handle SIGTERM. This fails only if it has exited.
     }
     if (!awaitExit(handle)) {

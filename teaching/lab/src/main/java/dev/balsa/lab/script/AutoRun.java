@@ -43,9 +43,9 @@ public final class AutoRun {
       mainSteps();
       killed();
       stale();
-      Repair.oneStep(plan, report, STEP_SECONDS);
+      LogRepairDemo.oneStep(plan, report, STEP_SECONDS);
       checkNoProcessesLeft("rebuild");
-      Repair.hintsAndSnapshots(plan, report);
+      LogRepairDemo.hintsAndSnapshots(plan, report);
       checkNoProcessesLeft("snapshot");
     }
     report.summary();

@@ -4,9 +4,9 @@ import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.client.Staleness;
-import dev.balsa.faults.workload.Requests;
+import dev.balsa.faults.workload.TextRequests;
 import dev.balsa.lab.check.Fact;
-import dev.balsa.lab.check.FileFormats;
+import dev.balsa.lab.check.FileFormatChecks;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.check.Requirement;
@@ -64,7 +64,7 @@ final class FiveNodes {
     labCluster.cluster().start(away);
     readAtReturn(away);
     everyStateIs(NEW);
-    report.check(new FileFormats.Parse(labCluster.files()));
+    report.check(new FileFormatChecks.Parse(labCluster.files()));
   }
 
   private void everyStateIs(String value) throws IOException, InterruptedException {
@@ -87,9 +87,9 @@ final class FiveNodes {
         && System.nanoTime() - lastResponse < Poll.TIMEOUT_MILLIS * 1_000_000) {
       try {
         if (oldest == null) {
-          oldest = client.serializableRange(Requests.get(VARIABLE), timeout);
+          oldest = client.serializableRange(TextRequests.get(VARIABLE), timeout);
         }
-        if (Requests.value(client.call(Rpc.RANGE, Requests.get(VARIABLE), timeout))
+        if (TextRequests.value(client.call(Rpc.RANGE, TextRequests.get(VARIABLE), timeout))
             .equals(Optional.of(NEW))) {
           fresh++;
         } else {
@@ -131,7 +131,7 @@ final class FiveNodes {
                 ? "only the value"
                 : "'%s' at applied index %d, lag %d, age %d ms"
                     .formatted(
-                        Requests.value(local.response()).orElse(null),
+                        TextRequests.value(local.response()).orElse(null),
                         age.appliedIndex(),
                         age.commitLag(),
                         age.ageMillis())));

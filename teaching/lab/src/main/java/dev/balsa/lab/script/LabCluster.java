@@ -5,9 +5,9 @@ import dev.balsa.etcd.client.Rpc;
 import dev.balsa.faults.ChildProcess;
 import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
-import dev.balsa.faults.workload.Requests;
+import dev.balsa.faults.workload.TextRequests;
 import dev.balsa.lab.check.Fact;
-import dev.balsa.lab.check.Leadership;
+import dev.balsa.lab.check.LeadershipChecks;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.check.Requirement;
@@ -105,7 +105,7 @@ public final class LabCluster implements AutoCloseable {
    */
   public Optional<ClientException> tryPut(long node, String key, String value) {
     try {
-      cluster.client(node).call(Rpc.PUT, Requests.put(key, value), TIMEOUT);
+      cluster.client(node).call(Rpc.PUT, TextRequests.put(key, value), TIMEOUT);
       return Optional.empty();
     } catch (ClientException e) {
       return Optional.of(e);
@@ -159,9 +159,9 @@ public final class LabCluster implements AutoCloseable {
   }
 
   /** Returns a check that all running nodes currently agree on one leader. */
-  public Leadership.OneLeader oneLeader() throws IOException {
+  public LeadershipChecks.OneLeader oneLeader() throws IOException {
     List<Long> alive = cluster.aliveIds();
-    return new Leadership.OneLeader(views(alive), files(alive), layout()::address);
+    return new LeadershipChecks.OneLeader(views(alive), files(alive), layout()::address);
   }
 
   /**

@@ -1,7 +1,7 @@
 package dev.balsa.lab.script;
 
 import dev.balsa.lab.check.Fact;
-import dev.balsa.lab.check.FileFormats;
+import dev.balsa.lab.check.FileFormatChecks;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.check.Outcome;
@@ -44,7 +44,7 @@ final class SnapshotScenario {
     forceCompaction("away");
     labCluster.startAndAwait(node);
     caughtUp(node, "which was down");
-    report.check(new FileFormats.Parse(labCluster.files(labCluster.cluster().aliveIds())));
+    report.check(new FileFormatChecks.Parse(labCluster.files(labCluster.cluster().aliveIds())));
   }
 
   /** Writes until every running node, as a possible leader, has discarded its current entries. */

@@ -3,7 +3,7 @@ package dev.balsa.lab.script;
 import dev.balsa.faults.ChildProcess;
 import dev.balsa.faults.LocalMember;
 import dev.balsa.lab.check.Fact;
-import dev.balsa.lab.check.Leadership;
+import dev.balsa.lab.check.LeadershipChecks;
 import dev.balsa.lab.check.Outcome;
 import dev.balsa.lab.check.Requirement;
 import dev.balsa.lab.process.LabNodes;
@@ -38,7 +38,7 @@ public final class StartupChecks {
     labCluster.startAndAwait(labCluster.layout().nodes().getLast());
     Poll.watch(ThreeNodes.NO_LEADER_MILLIS);
     report.check(
-        new Leadership.NoLeader(
+        new LeadershipChecks.NoLeader(
             Requirement.LC_09,
             labCluster.views(labCluster.cluster().aliveIds()),
             ThreeNodes.NO_LEADER_MILLIS));

@@ -3,8 +3,8 @@ package dev.balsa.lab.script;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.faults.ChildProcess;
 import dev.balsa.lab.check.Fact;
-import dev.balsa.lab.check.FileFormats;
-import dev.balsa.lab.check.Leadership;
+import dev.balsa.lab.check.FileFormatChecks;
+import dev.balsa.lab.check.LeadershipChecks;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.Outcome;
 import dev.balsa.lab.check.Requirement;
@@ -83,10 +83,11 @@ public final class ThreeNodes {
   /** Checks the format and consistency of the nodes' files. */
   public void checkFileFormats() throws IOException, InterruptedException {
     // A node replaces its files one at a time, so they can briefly disagree.
-    report.await(Requirement.LC_14, () -> new FileFormats.StateIsFold(labCluster.files()));
-    report.await(Requirement.LC_13, () -> new FileFormats.Storage(labCluster.files(), Map.of()));
-    report.check(new FileFormats.PythonStyle(labCluster.files()));
-    report.check(new FileFormats.Parse(labCluster.files()));
+    report.await(Requirement.LC_14, () -> new FileFormatChecks.StateIsFold(labCluster.files()));
+    report.await(
+        Requirement.LC_13, () -> new FileFormatChecks.Storage(labCluster.files(), Map.of()));
+    report.check(new FileFormatChecks.PythonStyle(labCluster.files()));
+    report.check(new FileFormatChecks.Parse(labCluster.files()));
   }
 
   /** Stops the leader, and waits until the other nodes have a new leader and the second value. */
@@ -205,7 +206,8 @@ public final class ThreeNodes {
     report.await(
         Requirement.LC_29,
         () ->
-            new Leadership.NoLeader(Requirement.LC_29, labCluster.views(alive), NO_LEADER_MILLIS));
+            new LeadershipChecks.NoLeader(
+                Requirement.LC_29, labCluster.views(alive), NO_LEADER_MILLIS));
     NodeFiles before = labCluster.files(last);
     Optional<ClientException> failure = labCluster.tryPut(last, plan.variable(), "lost");
     boolean rejected =
@@ -237,6 +239,6 @@ public final class ThreeNodes {
     report.await(Requirement.LC_19, labCluster::oneLeader);
     Poll.watch(plan.pauseMillis() + 500);
     report.await(Requirement.LC_33, () -> labCluster.everyStateIs(plan.variable(), plan.second()));
-    report.check(new Leadership.LossOnce(labCluster.files()));
+    report.check(new LeadershipChecks.LossOnce(labCluster.files()));
   }
 }

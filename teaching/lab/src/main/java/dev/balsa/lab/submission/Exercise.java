@@ -11,8 +11,8 @@ import dev.balsa.lab.transcript.Moment.Exited;
 import dev.balsa.lab.transcript.Moment.LeaderChanged;
 import dev.balsa.lab.transcript.Moment.Started;
 import dev.balsa.lab.transcript.Moment.TermCommitted;
-import dev.balsa.server.text.CommandText;
-import dev.balsa.server.text.PythonJson;
+import dev.balsa.server.events.CommandText;
+import dev.balsa.server.events.PythonJson;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -86,9 +86,9 @@ final class Exercise {
     for (Moment each : moments) {
       if (each instanceof Elected elected) {
         leader = elected;
-      } else if (each instanceof Exited ended && leader != null && leader.node() == each.node()) {
-        if (first != null && isAfter(ended, first) && best.caughtUp() == null) {
-          Scenes attempt = attempt(leads, first, ended);
+      } else if (each instanceof Exited exited && leader != null && leader.node() == each.node()) {
+        if (first != null && isAfter(exited, first) && best.caughtUp() == null) {
+          Scenes attempt = attempt(leads, first, exited);
           best = progress(attempt) > progress(best) ? attempt : best;
         }
         leader = null;

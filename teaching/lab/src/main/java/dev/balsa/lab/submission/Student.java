@@ -2,7 +2,7 @@ package dev.balsa.lab.submission;
 
 import dev.balsa.lab.mirror.AtomicFile;
 import dev.balsa.lab.mirror.JsonObjects;
-import dev.balsa.server.text.PythonJson;
+import dev.balsa.server.events.PythonJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

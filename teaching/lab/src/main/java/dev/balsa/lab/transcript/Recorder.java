@@ -11,7 +11,7 @@ import dev.balsa.lab.mirror.Layout;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
-import dev.balsa.server.text.CommandText;
+import dev.balsa.server.events.CommandText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;

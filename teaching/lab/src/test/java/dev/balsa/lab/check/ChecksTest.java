@@ -50,61 +50,70 @@ class ChecksTest {
   void lc19_oneLeader() {
     List<NodeView> views = List.of(view(1, "leader", 1, 1), view(2, "follower", 1, 1));
     List<NodeFiles> files = List.of(good(1), good(2));
-    passes(new Leadership.OneLeader(views, files, node -> "127.0.0.1:" + (7999 + node)));
-    fails(new Leadership.OneLeader(views, files, node -> "another"), "another");
+    passes(new LeadershipChecks.OneLeader(views, files, node -> "127.0.0.1:" + (7999 + node)));
+    fails(new LeadershipChecks.OneLeader(views, files, node -> "another"), "another");
     List<NodeView> two = List.of(view(1, "leader", 1, 1), view(2, "leader", 1, 2));
-    fails(new Leadership.OneLeader(two, files, node -> "127.0.0.1:8000"), "one leader in term 1");
+    fails(
+        new LeadershipChecks.OneLeader(two, files, node -> "127.0.0.1:8000"),
+        "one leader in term 1");
     List<NodeView> deposed = List.of(view(1, "leader", 1, 1), view(2, "follower", 2, 0));
-    fails(new Leadership.OneLeader(deposed, files, node -> "127.0.0.1:8000"), "term 2");
+    fails(new LeadershipChecks.OneLeader(deposed, files, node -> "127.0.0.1:8000"), "term 2");
   }
 
   @Test
   void lc09And29_noLeader() {
-    passes(new Leadership.NoLeader(Requirement.LC_09, List.of(view(1, "follower", 0, 0)), 10));
-    fails(new Leadership.NoLeader(Requirement.LC_09, List.of(view(1, "leader", 1, 1)), 10));
-    fails(new Leadership.NoLeader(Requirement.LC_29, List.of(view(1, "follower", 1, 2)), 10));
+    passes(
+        new LeadershipChecks.NoLeader(Requirement.LC_09, List.of(view(1, "follower", 0, 0)), 10));
+    fails(new LeadershipChecks.NoLeader(Requirement.LC_09, List.of(view(1, "leader", 1, 1)), 10));
+    fails(new LeadershipChecks.NoLeader(Requirement.LC_29, List.of(view(1, "follower", 1, 2)), 10));
   }
 
   @Test
   void lc20_lossOnce() {
     String lost = "Leader is now: None\n";
-    passes(new Leadership.LossOnce(List.of(files(1, "", 1, "{}\n", NAMED + lost + NAMED + lost))));
-    passes(new Leadership.LossOnce(List.of(files(1, "", 1, "{}\n", NAMED + NAMED))));
+    passes(
+        new LeadershipChecks.LossOnce(
+            List.of(files(1, "", 1, "{}\n", NAMED + lost + NAMED + lost))));
+    passes(new LeadershipChecks.LossOnce(List.of(files(1, "", 1, "{}\n", NAMED + NAMED))));
     NodeFiles repeated = files(1, "", 1, "{}\n", NAMED + lost + "Done writing V\n" + lost);
-    fails(new Leadership.LossOnce(List.of(repeated)), "twice");
+    fails(new LeadershipChecks.LossOnce(List.of(repeated)), "twice");
   }
 
   @Test
   void lc12_pythonStyle() {
-    passes(new FileFormats.PythonStyle(List.of(good(1))));
-    fails(new FileFormats.PythonStyle(List.of(files(1, FIRST.replace(": ", ":"), 1, "{}\n", ""))));
-    fails(new FileFormats.PythonStyle(List.of(files(1, "{\"x\": 1}\n", 1, "{}\n", ""))));
+    passes(new FileFormatChecks.PythonStyle(List.of(good(1))));
+    fails(
+        new FileFormatChecks.PythonStyle(
+            List.of(files(1, FIRST.replace(": ", ":"), 1, "{}\n", ""))));
+    fails(new FileFormatChecks.PythonStyle(List.of(files(1, "{\"x\": 1}\n", 1, "{}\n", ""))));
   }
 
   @Test
   void lc13_storage() {
-    passes(new FileFormats.Storage(List.of(good(1)), Map.of(1L, 1L)));
-    fails(new FileFormats.Storage(List.of(good(1)), Map.of(1L, 2L)), "at least 2");
+    passes(new FileFormatChecks.Storage(List.of(good(1)), Map.of(1L, 1L)));
+    fails(new FileFormatChecks.Storage(List.of(good(1)), Map.of(1L, 2L)), "at least 2");
     fails(
-        new FileFormats.Storage(List.of(new NodeFiles(1, "", "{\"term\":1}\n", "", "")), Map.of()));
+        new FileFormatChecks.Storage(
+            List.of(new NodeFiles(1, "", "{\"term\":1}\n", "", "")), Map.of()));
   }
 
   @Test
   void lc14_stateIsFold() {
-    passes(new FileFormats.StateIsFold(List.of(good(1), second(2))));
+    passes(new FileFormatChecks.StateIsFold(List.of(good(1), second(2))));
     fails(
-        new FileFormats.StateIsFold(
+        new FileFormatChecks.StateIsFold(
             List.of(files(1, FIRST + SECOND, 2, "{\"VARIABLE\": \"a\"}\n", ""))));
     String deleted = FIRST + "{\"term\": 1, \"command\": {\"VARIABLE\": null}}\n";
-    passes(new FileFormats.StateIsFold(List.of(files(1, deleted, 1, "{}\n", ""))));
+    passes(new FileFormatChecks.StateIsFold(List.of(files(1, deleted, 1, "{}\n", ""))));
   }
 
   @Test
   void lc15_parse() {
-    passes(new FileFormats.Parse(List.of(good(1))));
-    fails(new FileFormats.Parse(List.of(files(1, "{\"term\": 1", 1, "{}\n", ""))), "line feed");
-    fails(new FileFormats.Parse(List.of(files(1, "{\"term\": 1\n", 1, "{}\n", ""))), "node 1");
-    fails(new FileFormats.Parse(List.of(files(1, "", 1, "{\"a\": \n", ""))));
+    passes(new FileFormatChecks.Parse(List.of(good(1))));
+    fails(
+        new FileFormatChecks.Parse(List.of(files(1, "{\"term\": 1", 1, "{}\n", ""))), "line feed");
+    fails(new FileFormatChecks.Parse(List.of(files(1, "{\"term\": 1\n", 1, "{}\n", ""))), "node 1");
+    fails(new FileFormatChecks.Parse(List.of(files(1, "", 1, "{\"a\": \n", ""))));
   }
 
   @Test

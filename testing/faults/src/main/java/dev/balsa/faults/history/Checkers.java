@@ -1,14 +1,14 @@
 package dev.balsa.faults.history;
 
-import dev.balsa.faults.history.History.KeyEvent;
-import dev.balsa.faults.history.History.LockHold;
-import dev.balsa.faults.history.History.WatchBatch;
-import dev.balsa.faults.history.History.Write;
-import dev.balsa.faults.history.History.WriteOutcome;
+import dev.balsa.faults.history.ClientHistory.KeyEvent;
+import dev.balsa.faults.history.ClientHistory.LockHold;
+import dev.balsa.faults.history.ClientHistory.WatchBatch;
+import dev.balsa.faults.history.ClientHistory.Write;
+import dev.balsa.faults.history.ClientHistory.WriteOutcome;
 import dev.balsa.simulator.history.Linearizability;
+import dev.balsa.simulator.history.LinearizabilityResult;
 import dev.balsa.simulator.history.Operation;
 import dev.balsa.simulator.history.Register;
-import dev.balsa.simulator.history.Verdict;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,12 +22,12 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Checks a {@link History} against the guarantees of etcd's API. */
+/** Checks a {@link ClientHistory} against the guarantees of etcd's API. */
 public final class Checkers {
   private Checkers() {}
 
   /** Runs the checkers for a history of the register, lease, lock and watch workloads. */
-  public static List<CheckResult> all(History history) {
+  public static List<CheckResult> all(ClientHistory history) {
     return List.of(
         linearizable(history),
         writes(history),
@@ -39,14 +39,14 @@ public final class Checkers {
   }
 
   /** Checks that one order of the register operations explains all responses. */
-  public static CheckResult linearizable(History history) {
+  public static CheckResult linearizable(ClientHistory history) {
     List<Operation<Register.Action>> operations = history.observableOperations();
     List<String> violations =
         switch (new Linearizability(Linearizability.STEPS_MAX).check(Register.EMPTY, operations)) {
-          case Verdict.Linearizable _ -> List.of();
-          case Verdict.NotLinearizable wrong ->
+          case LinearizabilityResult.Linearizable _ -> List.of();
+          case LinearizabilityResult.NotLinearizable wrong ->
               List.of("no order explains " + operations.get(wrong.stuck()));
-          case Verdict.OutOfSteps hard ->
+          case LinearizabilityResult.OutOfSteps hard ->
               List.of("the history of " + hard.key() + " is too complex to check");
         };
     return new CheckResult(
@@ -60,7 +60,7 @@ public final class Checkers {
    * @param present all keys with the prefix that exist after the run, and their values
    */
   public static CheckResult uniqueWrites(
-      History history, String prefix, Map<String, String> present) {
+      ClientHistory history, String prefix, Map<String, String> present) {
     List<String> violations = new ArrayList<>();
     Map<String, String> unexplained = new TreeMap<>(present);
     for (Write write : history.writes(prefix)) {
@@ -81,7 +81,7 @@ public final class Checkers {
   }
 
   /** Checks that faults explain all errors. */
-  public static CheckResult errors(History history) {
+  public static CheckResult errors(ClientHistory history) {
     return new CheckResult(
         "errors", history.operations.size(), "calls", List.copyOf(history.unexpectedErrors));
   }
@@ -90,7 +90,7 @@ public final class Checkers {
    * An acknowledged write took effect once, atomically, at its revision; one with an unknown
    * outcome did so or had no effect; a rejected one had no effect.
    */
-  private static CheckResult writes(History history) {
+  private static CheckResult writes(ClientHistory history) {
     Map<String, List<KeyEvent>> byValue =
         history.events().stream().collect(Collectors.groupingBy(KeyEvent::value));
     List<String> violations = new ArrayList<>(history.staleReads);
@@ -120,7 +120,7 @@ public final class Checkers {
   }
 
   /** All members have the same events, and every revision has an event. */
-  private static CheckResult members(History history) {
+  private static CheckResult members(ClientHistory history) {
     List<String> violations = new ArrayList<>();
     if (Set.copyOf(history.memberEvents.values()).size() > 1
         || Set.copyOf(history.hashes.values()).size() > 1) {
@@ -140,7 +140,7 @@ public final class Checkers {
    * A watcher receives every event once and in order. No response splits a revision or reports
    * progress too early.
    */
-  private static CheckResult watches(History history) {
+  private static CheckResult watches(ClientHistory history) {
     List<String> violations = new ArrayList<>();
     history.watchers.forEach((watcher, batches) ->
         firstViolation(batches, history.events())
@@ -168,7 +168,7 @@ public final class Checkers {
   }
 
   /** A lease lasts for its TTL, and expires once its client stops renewing it. */
-  private static CheckResult leases(History history) {
+  private static CheckResult leases(ClientHistory history) {
     List<String> violations = new ArrayList<>();
     history.promisedNanos.forEach((key, promised) -> {
       Long expired = history.expiredNanos.get(key);
@@ -183,7 +183,7 @@ public final class Checkers {
   }
 
   /** Checks that no two clients held the lock at the same time. */
-  public static CheckResult locks(History history) {
+  public static CheckResult locks(ClientHistory history) {
     List<LockHold> holds =
         history.holds.stream().sorted(Comparator.comparingLong(LockHold::fromNanos)).toList();
     List<String> violations = new ArrayList<>();

@@ -7,9 +7,9 @@ import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.LeaseLeasesRequest;
 import dev.balsa.etcd.rpc.PutRequest;
 import dev.balsa.faults.LocalCluster;
-import dev.balsa.faults.history.History;
+import dev.balsa.faults.history.ClientHistory;
 import dev.balsa.faults.workload.ClientThreads;
-import dev.balsa.faults.workload.Requests;
+import dev.balsa.faults.workload.TextRequests;
 import dev.balsa.faults.workload.Workload;
 import java.io.IOException;
 import java.time.Duration;
@@ -45,8 +45,8 @@ public final class FaultRun {
 
   private final LocalCluster cluster;
   private final SplittableRandom random;
-  private final History history = new History();
-  private final MembershipChanges membership;
+  private final ClientHistory history = new ClientHistory();
+  private final MembershipFaults membership;
   private List<Workload> workloads = List.of();
   private List<Fault> faults = List.of(Fault.KILL);
   private Duration maxInterval = Duration.ZERO;
@@ -63,7 +63,7 @@ public final class FaultRun {
   public FaultRun(LocalCluster cluster, long seed) {
     this.cluster = cluster;
     this.random = new SplittableRandom(seed);
-    this.membership = new MembershipChanges(cluster, random.split());
+    this.membership = new MembershipFaults(cluster, random.split());
   }
 
   /** Sets the workloads; by default, there are none. */
@@ -110,7 +110,7 @@ public final class FaultRun {
   }
 
   /** Returns the history so far. */
-  public History history() {
+  public ClientHistory history() {
     return history;
   }
 
@@ -119,7 +119,7 @@ public final class FaultRun {
    *
    * @throws IOException if a member exits unexpectedly, or the cluster does not recover
    */
-  public History run(Duration time) throws IOException, InterruptedException {
+  public ClientHistory run(Duration time) throws IOException, InterruptedException {
     heal();
     long end = System.nanoTime() + time.toNanos();
     return runWhile(count -> count < faults.size() || System.nanoTime() < end);
@@ -130,12 +130,12 @@ public final class FaultRun {
    *
    * @throws IOException if a member exits unexpectedly, or the cluster does not recover
    */
-  public History run(int total) throws IOException, InterruptedException {
+  public ClientHistory run(int total) throws IOException, InterruptedException {
     heal();
     return runWhile(count -> count < total);
   }
 
-  private History runWhile(IntPredicate more) throws IOException, InterruptedException {
+  private ClientHistory runWhile(IntPredicate more) throws IOException, InterruptedException {
     try (membership;
         ClientThreads clients = new ClientThreads(cluster, history, random.split())) {
       workloads.forEach(workload -> workload.start(clients));
@@ -214,7 +214,7 @@ public final class FaultRun {
   }
 
   private void awaitWrite(int number) throws IOException, InterruptedException {
-    PutRequest put = Requests.put("failover", "fault " + number);
+    PutRequest put = TextRequests.put("failover", "fault " + number);
     List<Long> survivors = new ArrayList<>(cluster.aliveIds());
     cluster.await(
         "a write succeeds without the former leader",

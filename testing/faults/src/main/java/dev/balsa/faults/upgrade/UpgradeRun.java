@@ -16,7 +16,7 @@ import dev.balsa.faults.LocalMember;
 import dev.balsa.faults.MemberCommand;
 import dev.balsa.faults.history.CheckResult;
 import dev.balsa.faults.history.Checkers;
-import dev.balsa.faults.history.History;
+import dev.balsa.faults.history.ClientHistory;
 import dev.balsa.faults.upgrade.Evidence.Claim;
 import dev.balsa.faults.workload.ClientThreads;
 import dev.balsa.faults.workload.Workload;
@@ -52,7 +52,7 @@ public final class UpgradeRun implements AutoCloseable {
       Pattern.compile("^balsa_snapshot_bytes_received_total (\\d+)", Pattern.MULTILINE);
 
   private final Set<Long> onNewer = ConcurrentHashMap.newKeySet();
-  private final History history = new History();
+  private final ClientHistory history = new ClientHistory();
   private final Evidence evidence = new Evidence();
   private final LocalCluster cluster;
   private final FirstLevelSession session;
@@ -91,7 +91,7 @@ public final class UpgradeRun implements AutoCloseable {
   }
 
   /** Returns the history so far. */
-  public History history() {
+  public ClientHistory history() {
     return history;
   }
 

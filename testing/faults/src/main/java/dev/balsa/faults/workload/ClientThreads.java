@@ -5,7 +5,7 @@ import dev.balsa.etcd.client.ClientSettings;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.LocalMember;
-import dev.balsa.faults.history.History;
+import dev.balsa.faults.history.ClientHistory;
 import io.grpc.Status;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +29,7 @@ public final class ClientThreads implements AutoCloseable {
       List.of("requested lease not found", "session is expired", "not supported for learner");
 
   private final LocalCluster cluster;
-  private final History history;
+  private final ClientHistory history;
   private final SplittableRandom seeds;
   private final List<EtcdClient> clients = new ArrayList<>();
   private final List<Thread> writers = new ArrayList<>();
@@ -40,7 +40,7 @@ public final class ClientThreads implements AutoCloseable {
   private volatile boolean expectsOverload;
 
   /** Prepares two connections to each member: with and without Balsa's extensions. */
-  public ClientThreads(LocalCluster cluster, History history, SplittableRandom seeds) {
+  public ClientThreads(LocalCluster cluster, ClientHistory history, SplittableRandom seeds) {
     this.cluster = cluster;
     this.history = history;
     this.seeds = seeds;
@@ -57,7 +57,7 @@ public final class ClientThreads implements AutoCloseable {
   }
 
   /** Returns the history of the run. */
-  public History history() {
+  public ClientHistory history() {
     return history;
   }
 

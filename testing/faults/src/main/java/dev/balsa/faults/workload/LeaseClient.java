@@ -8,8 +8,8 @@ import dev.balsa.etcd.lock.UnlockRequest;
 import dev.balsa.etcd.rpc.LeaseGrantRequest;
 import dev.balsa.etcd.rpc.LeaseGrantResponse;
 import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
-import dev.balsa.faults.history.History;
-import dev.balsa.faults.history.History.LockHold;
+import dev.balsa.faults.history.ClientHistory;
+import dev.balsa.faults.history.ClientHistory.LockHold;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -21,12 +21,12 @@ final class LeaseClient {
   private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(5);
 
   private final RandomGenerator random;
-  private final History history;
+  private final ClientHistory history;
   private long lease;
   private long promisedNanos;
   private int renewalsLeft;
 
-  LeaseClient(RandomGenerator random, History history) {
+  LeaseClient(RandomGenerator random, ClientHistory history) {
     this.random = random;
     this.history = history;
   }
@@ -35,7 +35,8 @@ final class LeaseClient {
   void keepKey(EtcdClient member) {
     if (renewalsLeft == 0) {
       grant(member);
-      member.call(Rpc.PUT, Requests.put(key(), key()).toBuilder().setLease(lease).build(), TIMEOUT);
+      member.call(
+          Rpc.PUT, TextRequests.put(key(), key()).toBuilder().setLease(lease).build(), TIMEOUT);
       renewalsLeft = random.nextInt(12);
     } else {
       renewalsLeft--;

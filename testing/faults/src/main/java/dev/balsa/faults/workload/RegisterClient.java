@@ -14,9 +14,9 @@ import dev.balsa.etcd.rpc.RangeStreamResponse;
 import dev.balsa.etcd.rpc.ResponseHeader;
 import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.etcd.rpc.TxnResponse;
-import dev.balsa.faults.history.History;
-import dev.balsa.faults.history.History.Write;
-import dev.balsa.faults.history.History.WriteOutcome;
+import dev.balsa.faults.history.ClientHistory;
+import dev.balsa.faults.history.ClientHistory.Write;
+import dev.balsa.faults.history.ClientHistory.WriteOutcome;
 import dev.balsa.simulator.history.Operation;
 import dev.balsa.simulator.history.Register;
 import dev.balsa.simulator.history.Register.Action;
@@ -56,11 +56,11 @@ final class RegisterClient {
   private final int id;
   private final AtomicLong requests;
   private final RandomGenerator random;
-  private final History history;
+  private final ClientHistory history;
   private final Map<String, String> lastValues = new HashMap<>();
 
   /** Creates a client. All clients of a run share the counter of requests. */
-  RegisterClient(int id, AtomicLong requests, RandomGenerator random, History history) {
+  RegisterClient(int id, AtomicLong requests, RandomGenerator random, ClientHistory history) {
     this.id = id;
     this.requests = requests;
     this.random = random;
@@ -83,7 +83,7 @@ final class RegisterClient {
   }
 
   private RangeResponse read(EtcdClient member, String key, Duration timeout) {
-    RangeRequest get = Requests.get(key);
+    RangeRequest get = TextRequests.get(key);
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     ReadVariant variant = ReadVariant.values()[random.nextInt(ReadVariant.values().length)];
     switch (variant) {
@@ -128,7 +128,7 @@ final class RegisterClient {
       return member.call(Rpc.DELETE_RANGE, delete.build(), timeout).getHeader();
     }
     RangeRequest.Builder range =
-        Requests.get(key).toBuilder()
+        TextRequests.get(key).toBuilder()
             .setCountOnly(variant == ReadVariant.COUNT_ONLY)
             .setKeysOnly(variant == ReadVariant.KEYS_ONLY);
     return member.call(Rpc.RANGE, range.build(), timeout).getHeader();
@@ -167,14 +167,14 @@ final class RegisterClient {
 
   private void put(EtcdClient member, String key, String value, Duration timeout) {
     PutRequest request =
-        Requests.put(key, value).toBuilder().setPrevKv(random.nextBoolean()).build();
+        TextRequests.put(key, value).toBuilder().setPrevKv(random.nextBoolean()).build();
     long invoked = System.nanoTime();
     Action action = new Action.Write(value);
     PutResponse response;
     try {
       response = member.call(Rpc.PUT, request, timeout);
     } catch (ClientException e) {
-      recordWrite(new Write(List.of(key), value, Requests.outcome(e), 0), invoked, action);
+      recordWrite(new Write(List.of(key), value, TextRequests.outcome(e), 0), invoked, action);
       throw e;
     }
     if (request.getPrevKv()) {
@@ -197,8 +197,8 @@ final class RegisterClient {
     TxnRequest.Builder txn = TxnRequest.newBuilder().addCompare(hasValue(key, expected));
     TxnRequest.Builder puts =
         random.nextBoolean() ? txn : txn.addSuccessBuilder().getRequestTxnBuilder();
-    keys.forEach(each -> puts.addSuccessBuilder().setRequestPut(Requests.put(each, value)));
-    txn.addFailureBuilder().setRequestRange(Requests.get(key));
+    keys.forEach(each -> puts.addSuccessBuilder().setRequestPut(TextRequests.put(each, value)));
+    txn.addFailureBuilder().setRequestRange(TextRequests.get(key));
     long invoked = System.nanoTime();
     Action action = new Action.CompareAndSet(expected, value, true);
     TxnResponse response;
@@ -206,7 +206,7 @@ final class RegisterClient {
       response = member.call(Rpc.TXN, txn.build(), timeout);
     } catch (ClientException e) {
       // A lost response does not reveal which branch ran.
-      boolean rejected = Requests.outcome(e) == WriteOutcome.REJECTED;
+      boolean rejected = TextRequests.outcome(e) == WriteOutcome.REJECTED;
       recordWrite(
           new Write(keys, value, rejected ? WriteOutcome.REJECTED : WriteOutcome.UNKNOWN, 0),
           invoked,
@@ -234,7 +234,7 @@ final class RegisterClient {
 
   /** Returns the value that was read. */
   private String recordRead(String key, long invoked, RangeResponse response) {
-    String value = Requests.value(response).orElse(Register.ABSENT);
+    String value = TextRequests.value(response).orElse(Register.ABSENT);
     history.operations.add(
         new Operation<>(id, key, invoked, System.nanoTime(), new Action.Read(value)));
     lastValues.put(key, value);

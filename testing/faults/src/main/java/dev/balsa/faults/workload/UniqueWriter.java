@@ -4,9 +4,9 @@ import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.RangeResponse;
-import dev.balsa.faults.history.History;
-import dev.balsa.faults.history.History.Write;
-import dev.balsa.faults.history.History.WriteOutcome;
+import dev.balsa.faults.history.ClientHistory;
+import dev.balsa.faults.history.ClientHistory.Write;
+import dev.balsa.faults.history.ClientHistory.WriteOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -37,13 +37,13 @@ final class UniqueWriter {
     LockSupport.parkNanos(dueNanos - System.nanoTime());
     String key = Workload.UNIQUE_PREFIX + id + "/" + count;
     String value = "v" + id + "." + count++;
-    History history = threads.history();
+    ClientHistory history = threads.history();
     try {
       long revision =
-          member.call(Rpc.PUT, Requests.put(key, value), TIMEOUT).getHeader().getRevision();
+          member.call(Rpc.PUT, TextRequests.put(key, value), TIMEOUT).getHeader().getRevision();
       history.writes.add(new Write(List.of(key), value, WriteOutcome.ACKNOWLEDGED, revision));
     } catch (ClientException e) {
-      history.writes.add(new Write(List.of(key), value, Requests.outcome(e), 0));
+      history.writes.add(new Write(List.of(key), value, TextRequests.outcome(e), 0));
       // Throwing would start a backoff, and the other members should keep their load.
       if (threads.isExpected(e)) {
         return;
@@ -52,8 +52,8 @@ final class UniqueWriter {
     }
     if (count % READ_BACK_INTERVAL == 0) {
       RangeResponse response =
-          threads.anyMember(random).call(Rpc.RANGE, Requests.get(key), TIMEOUT);
-      String read = Requests.value(response).orElse("absent");
+          threads.anyMember(random).call(Rpc.RANGE, TextRequests.get(key), TIMEOUT);
+      String read = TextRequests.value(response).orElse("absent");
       if (!read.equals(value)) {
         history.staleReads.add(key + " was " + read + " after " + value + " was acknowledged");
       }

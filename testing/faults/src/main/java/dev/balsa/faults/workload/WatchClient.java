@@ -10,9 +10,9 @@ import dev.balsa.etcd.rpc.WatchProgressRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.faults.LocalCluster;
-import dev.balsa.faults.history.History;
-import dev.balsa.faults.history.History.KeyEvent;
-import dev.balsa.faults.history.History.WatchBatch;
+import dev.balsa.faults.history.ClientHistory;
+import dev.balsa.faults.history.ClientHistory.KeyEvent;
+import dev.balsa.faults.history.ClientHistory.WatchBatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,11 +27,11 @@ final class WatchClient {
           .setProgressRequest(WatchProgressRequest.getDefaultInstance())
           .build();
 
-  private final History history;
+  private final ClientHistory history;
   private final Queue<WatchBatch> batches = new ConcurrentLinkedQueue<>();
   private long revision = 1;
 
-  private WatchClient(History history) {
+  private WatchClient(ClientHistory history) {
     this.history = history;
   }
 
@@ -51,8 +51,9 @@ final class WatchClient {
 
   private static void readFinalState(ClientThreads threads, List<WatchClient> watchers) {
     LocalCluster cluster = threads.cluster();
-    History history = threads.history();
-    long last = cluster.client(1).call(Rpc.RANGE, Requests.get("any")).getHeader().getRevision();
+    ClientHistory history = threads.history();
+    long last =
+        cluster.client(1).call(Rpc.RANGE, TextRequests.get("any")).getHeader().getRevision();
     for (WatchClient watcher : watchers) {
       watcher.watch(threads.anyMember(threads.random()), LocalCluster.TIMEOUT, last);
     }

@@ -1,14 +1,14 @@
 package dev.balsa.faults.history;
 
-import static dev.balsa.faults.history.History.WriteOutcome.ACKNOWLEDGED;
-import static dev.balsa.faults.history.History.WriteOutcome.REJECTED;
-import static dev.balsa.faults.history.History.WriteOutcome.UNKNOWN;
+import static dev.balsa.faults.history.ClientHistory.WriteOutcome.ACKNOWLEDGED;
+import static dev.balsa.faults.history.ClientHistory.WriteOutcome.REJECTED;
+import static dev.balsa.faults.history.ClientHistory.WriteOutcome.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.faults.history.History.KeyEvent;
-import dev.balsa.faults.history.History.LockHold;
-import dev.balsa.faults.history.History.WatchBatch;
-import dev.balsa.faults.history.History.Write;
+import dev.balsa.faults.history.ClientHistory.KeyEvent;
+import dev.balsa.faults.history.ClientHistory.LockHold;
+import dev.balsa.faults.history.ClientHistory.WatchBatch;
+import dev.balsa.faults.history.ClientHistory.Write;
 import dev.balsa.simulator.history.Operation;
 import dev.balsa.simulator.history.Register;
 import dev.balsa.simulator.history.Register.Action;
@@ -25,8 +25,8 @@ class CheckersTest {
   private static final KeyEvent FIRST = new KeyEvent(3, "k", "b");
   private static final KeyEvent SECOND = new KeyEvent(3, "copy", "b");
 
-  private static History valid() {
-    History history = new History();
+  private static ClientHistory valid() {
+    ClientHistory history = new ClientHistory();
     stored(history, PUT, FIRST, SECOND);
     history.hashes.putAll(Map.of(1L, 7, 2L, 7));
     operation(history, 0, 1, new Action.Read(Register.ABSENT));
@@ -44,12 +44,12 @@ class CheckersTest {
     return history;
   }
 
-  private static void operation(History history, long invoked, long returned, Action action) {
+  private static void operation(ClientHistory history, long invoked, long returned, Action action) {
     history.operations.add(
         new Operation<>(history.operations.size(), "k", invoked, returned, action));
   }
 
-  private static void stored(History history, KeyEvent... events) {
+  private static void stored(ClientHistory history, KeyEvent... events) {
     history.memberEvents.putAll(Map.of(1L, List.of(events), 2L, List.of(events)));
     watched(history, batch(events));
   }
@@ -58,12 +58,12 @@ class CheckersTest {
     return new WatchBatch(List.of(events), events[events.length - 1].revision());
   }
 
-  private static void watched(History history, WatchBatch... batches) {
+  private static void watched(ClientHistory history, WatchBatch... batches) {
     history.watchers.put(1, new ArrayDeque<>(List.of(batches)));
   }
 
-  private static void fails(String checker, Consumer<History> corrupt) {
-    History history = valid();
+  private static void fails(String checker, Consumer<ClientHistory> corrupt) {
+    ClientHistory history = valid();
     corrupt.accept(history);
     assertThat(Checkers.all(history))
         .filteredOn(each -> !each.passed())
@@ -74,8 +74,8 @@ class CheckersTest {
   @Test
   void validHistoryPassesAndEmptyHistoryFails() {
     assertThat(Checkers.all(valid())).allMatch(CheckResult::passed);
-    assertThat(Checkers.all(new History())).noneMatch(CheckResult::passed);
-    assertThat(Checkers.uniqueWrites(new History(), "", Map.of()).passed()).isFalse();
+    assertThat(Checkers.all(new ClientHistory())).noneMatch(CheckResult::passed);
+    assertThat(Checkers.uniqueWrites(new ClientHistory(), "", Map.of()).passed()).isFalse();
   }
 
   @Test
@@ -87,7 +87,7 @@ class CheckersTest {
 
   @Test
   void unknownWriteMayApplyLateButOnlyOnce() {
-    History late = valid();
+    ClientHistory late = valid();
     operation(late, 7, 8, new Action.Read("c"));
     assertThat(Checkers.linearizable(late).passed()).isTrue();
 
@@ -97,7 +97,7 @@ class CheckersTest {
 
   @Test
   void unknownWriteIsObservedThroughComparison() {
-    History history = valid();
+    ClientHistory history = valid();
     operation(history, 7, 8, new Action.CompareAndSet("c", "e", true));
 
     assertThat(Checkers.linearizable(history).passed()).isTrue();
@@ -117,7 +117,7 @@ class CheckersTest {
 
   @Test
   void uniqueWritesAreComparedWithTheFinalValues() {
-    History history = new History();
+    ClientHistory history = new ClientHistory();
     history.writes.add(new Write(List.of("u/a"), "1", ACKNOWLEDGED, 2));
     history.writes.add(new Write(List.of("u/b"), "2", UNKNOWN, 0));
     history.writes.add(new Write(List.of("u/c"), "3", REJECTED, 0));
@@ -132,7 +132,7 @@ class CheckersTest {
     assertThat(violations.apply(Map.of("u/a", "1", "u/b", "9"))).startsWith("changed: u/b");
     assertThat(violations.apply(Map.of("u/a", "1", "u/c", "3"))).startsWith("invented: u/c");
     assertThat(violations.apply(Map.of("u/a", "1", "u/d", "5"))).startsWith("invented: u/d");
-    assertThat(History.WriteOutcome.values())
+    assertThat(ClientHistory.WriteOutcome.values())
         .allMatch(outcome -> history.count("u/", outcome) == 1);
 
     history.staleReads.add("u/a was absent");

@@ -9,8 +9,8 @@ import dev.balsa.etcd.client.Rpc;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.MemberCommand;
 import dev.balsa.faults.history.Checkers;
-import dev.balsa.faults.history.History;
-import dev.balsa.faults.history.History.WriteOutcome;
+import dev.balsa.faults.history.ClientHistory;
+import dev.balsa.faults.history.ClientHistory.WriteOutcome;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Prerequisites;
 import dev.balsa.testing.SystemTest;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class ClientThreadsTest {
   @TempDir Path directory;
-  private final History history = new History();
+  private final ClientHistory history = new ClientHistory();
 
   private LocalCluster etcd() throws IOException, InterruptedException {
     List<String> program = List.of(Prerequisites.program("etcd").toString());
@@ -48,11 +48,13 @@ class ClientThreadsTest {
       assertThat(Checkers.linearizable(history).violations()).isEmpty();
       assertThat(Checkers.errors(history).violations()).isEmpty();
       assertThat(
-              Checkers.uniqueWrites(history, prefix, Requests.readAll(client, prefix)).violations())
+              Checkers.uniqueWrites(history, prefix, TextRequests.readAll(client, prefix))
+                  .violations())
           .isEmpty();
 
-      client.call(Rpc.PUT, Requests.put(prefix + "0/0", "tampered"));
-      assertThat(Checkers.uniqueWrites(history, prefix, Requests.readAll(client, prefix)).passed())
+      client.call(Rpc.PUT, TextRequests.put(prefix + "0/0", "tampered"));
+      assertThat(
+              Checkers.uniqueWrites(history, prefix, TextRequests.readAll(client, prefix)).passed())
           .isFalse();
     }
   }
@@ -61,18 +63,18 @@ class ClientThreadsTest {
   void stoppedMemberExplainsErrorButInvalidRequestDoesNot() throws Exception {
     try (LocalCluster cluster = etcd()) {
       EtcdClient client = cluster.client(1);
-      assertThatThrownBy(() -> client.call(Rpc.PUT, Requests.put("", "no key")))
+      assertThatThrownBy(() -> client.call(Rpc.PUT, TextRequests.put("", "no key")))
           .isInstanceOfSatisfying(
               ClientException.class, e -> assertThat(ClientThreads.isCausedByFault(e)).isFalse());
 
       cluster.kill(1);
       try (EtcdClient unconnected = new EtcdClient(cluster.member(1).clientAddress())) {
-        assertThatThrownBy(() -> unconnected.call(Rpc.PUT, Requests.put("key", "value")))
+        assertThatThrownBy(() -> unconnected.call(Rpc.PUT, TextRequests.put("key", "value")))
             .isInstanceOfSatisfying(
                 ClientException.class,
                 e -> {
                   assertThat(ClientThreads.isCausedByFault(e)).isTrue();
-                  assertThat(Requests.outcome(e)).isEqualTo(WriteOutcome.REJECTED);
+                  assertThat(TextRequests.outcome(e)).isEqualTo(WriteOutcome.REJECTED);
                 });
       }
     }

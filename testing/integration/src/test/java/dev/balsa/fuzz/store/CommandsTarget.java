@@ -21,7 +21,7 @@ import dev.balsa.kv.responses.Response;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.sessions.SessionCommand;
 import dev.balsa.node.sessions.SessionResult;
-import dev.balsa.server.text.CommandText;
+import dev.balsa.server.events.CommandText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

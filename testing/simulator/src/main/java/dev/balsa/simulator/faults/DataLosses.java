@@ -3,8 +3,8 @@ package dev.balsa.simulator.faults;
 import dev.balsa.simulator.disk.CorruptionKind;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.machine.Incarnation;
-import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.SimDataDirectory;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 
 /**
@@ -38,11 +38,11 @@ final class DataLosses {
   }
 
   /** Corrupts a disk once it is idle and contains a suitable target. */
-  void corrupt(Machine machine, CorruptionKind kind, SeededRandom own) {
+  void corrupt(SimMachine machine, CorruptionKind kind, SeededRandom own) {
     corrupt(machine, kind, own, 0);
   }
 
-  private void corrupt(Machine machine, CorruptionKind kind, SeededRandom own, int tried) {
+  private void corrupt(SimMachine machine, CorruptionKind kind, SeededRandom own, int tried) {
     if (!nemesis.isOver()
         && world.atlas().admits(machine.member())
         && !(isNextNoticed() && machine.loss().corrupt(kind))
@@ -54,12 +54,12 @@ final class DataLosses {
   }
 
   /** Backs up a directory and restores the backup after its peers have seen a later boot. */
-  void putBackLater(Machine machine, SeededRandom own) {
+  void putBackLater(SimMachine machine, SeededRandom own) {
     putBackLater(machine, machine.loss().backup(), own, 0);
   }
 
   private void putBackLater(
-      Machine machine, SimDataDirectory.Backup backup, SeededRandom own, int tried) {
+      SimMachine machine, SimDataDirectory.Backup backup, SeededRandom own, int tried) {
     world.at(
         world.nowNanos() + own.logUniform(electionNanos, 40 * electionNanos),
         () -> {
@@ -82,7 +82,7 @@ final class DataLosses {
   }
 
   /** Starts a clone of a directory while the original is running. */
-  void copyBeside(Machine machine) {
+  void copyBeside(SimMachine machine) {
     Incarnation original = machine.process();
     if (original != null && !machine.loss().isLost()) {
       world.network().handshakes().copyDials(original);
@@ -90,11 +90,11 @@ final class DataLosses {
   }
 
   /** Wipes a directory once its peers have recorded it. */
-  void wipe(Machine machine, SeededRandom own) {
+  void wipe(SimMachine machine, SeededRandom own) {
     wipe(machine, own, 0);
   }
 
-  private void wipe(Machine machine, SeededRandom own, int tried) {
+  private void wipe(SimMachine machine, SeededRandom own, int tried) {
     if (nemesis.isOver() || !world.atlas().admits(machine.member())) {
       return;
     }

@@ -15,7 +15,7 @@ import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimDisk;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
-import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.marks.SimMarks;
 import java.io.IOException;
@@ -63,7 +63,7 @@ final class LiveBackups {
   }
 
   private void record(Incarnation process, RecordedDisk files, long index, int moments) {
-    Machine machine = process.machine();
+    SimMachine machine = process.machine();
     if (!process.equals(machine.process()) || machine.disk().corruption() != null) {
       startLater();
       return;

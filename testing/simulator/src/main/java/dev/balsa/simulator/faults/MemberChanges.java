@@ -8,7 +8,7 @@ import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.invariants.ObservedCluster;
 import dev.balsa.simulator.machine.Incarnation;
-import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.marks.SimMarks;
 import java.util.ArrayList;
@@ -123,7 +123,7 @@ public final class MemberChanges {
       this.own = own;
       present.addAll(now.voters());
       present.addAll(now.learners());
-      for (Machine machine : world.machines()) {
+      for (SimMachine machine : world.machines()) {
         long id = machine.member();
         boolean succeeds = MemberId.isSuccessor(id);
         if (!succeeds && !present.contains(id) && !world.checker().cluster().wasMember(id)) {
@@ -163,7 +163,7 @@ public final class MemberChanges {
 
     /** Returns whether the member is down and has not been replaced under a new ID. */
     private boolean isAway(long id) {
-      Machine machine = world.machine(id);
+      SimMachine machine = world.machine(id);
       return machine.member() == id && machine.process() == null;
     }
 
@@ -215,7 +215,7 @@ public final class MemberChanges {
       List<Long> voters = new ArrayList<>();
       List<Long> learners = new ArrayList<>();
       boolean loses = mayLose();
-      for (Machine machine : world.machines()) {
+      for (SimMachine machine : world.machines()) {
         long id = machine.member();
         int place = own.below(present.contains(id) ? 10 : 20);
         if (!present.contains(id) && !fresh.contains(id)) {

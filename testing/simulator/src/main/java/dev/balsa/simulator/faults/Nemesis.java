@@ -9,7 +9,7 @@ import dev.balsa.simulator.disk.CorruptionKind;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimDisk;
 import dev.balsa.simulator.machine.Incarnation;
-import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.marks.SimMarks;
 import dev.balsa.simulator.plan.Fault;
@@ -100,8 +100,8 @@ public final class Nemesis {
 
   private void strike(Fault fault, SeededRandom own) {
     world.trace(0, "fault " + fault);
-    Machine machine = world.machine(1 + own.below(world.size()));
-    Machine leader = world.leading();
+    SimMachine machine = world.machine(1 + own.below(world.size()));
+    SimMachine leader = world.leading();
     long now = world.nowNanos();
     long until = now + own.logUniform(MILLI, 12 * electionNanos);
     switch (fault) {
@@ -110,7 +110,7 @@ public final class Nemesis {
       case POWER -> killed(machine, own, true);
       case POWER_OF_ALL -> {
         world.mark(SimMarks.POWER_CUT_OF_ALL);
-        for (Machine each : world.machines()) {
+        for (SimMachine each : world.machines()) {
           killed(each, own, true);
         }
       }
@@ -138,7 +138,7 @@ public final class Nemesis {
       case DISK_ERROR -> machine.disk().arm(own.pick(List.of(SimDisk.Fault.values())));
       case FULL_DISK -> {
         // A full disk has no effect on a machine without a process.
-        Machine full = machine.process() == null && leader != null ? leader : machine;
+        SimMachine full = machine.process() == null && leader != null ? leader : machine;
         full.disk().fill(own.below(4_096));
         world.at(now + own.below(60 * electionNanos), full.disk()::disarm);
       }
@@ -165,7 +165,7 @@ public final class Nemesis {
     }
   }
 
-  private void joinByMistake(Machine machine, SeededRandom own) {
+  private void joinByMistake(SimMachine machine, SeededRandom own) {
     Incarnation leader = world.leader();
     if (leader != null) {
       leader
@@ -176,7 +176,7 @@ public final class Nemesis {
   }
 
   /** Called when a member detects a full disk. Occasionally restarts it while the disk is full. */
-  public void diskFull(Machine machine) {
+  public void diskFull(SimMachine machine) {
     if (fullDisks.below(FULL_RESTART_ONE_IN) == 0) {
       world.at(
           world.nowNanos() + fullDisks.below(electionNanos),
@@ -192,7 +192,7 @@ public final class Nemesis {
    * Called when a leadership transfer starts. Occasionally pauses the leader so that a third member
    * can be elected.
    */
-  void transferStarted(Machine machine) {
+  void transferStarted(SimMachine machine) {
     if (!over
         && world.plan().faults().containsKey(Fault.PAUSE_LEADER)
         && handOvers.below(HAND_OVER_PAUSE_ONE_IN) == 0) {
@@ -205,27 +205,27 @@ public final class Nemesis {
    * Called when a log is being truncated on disk. Occasionally crashes the machine at this moment,
    * if the plan has crashes.
    */
-  public void logTruncated(Machine machine) {
+  public void logTruncated(SimMachine machine) {
     crashSometimes(machine, cuts, TAIL_CRASH_ONE_IN);
   }
 
   /** Like {@link #logTruncated}, but for the more frequent case of writing a snapshot. */
-  public void snapshotWritten(Machine machine) {
+  public void snapshotWritten(SimMachine machine) {
     boolean jobs = world.plan().disk().tables();
     crashSometimes(machine, snapshotCuts, jobs ? JOB_CRASH_ONE_IN : SNAPSHOT_CRASH_ONE_IN);
   }
 
   /** Like {@link #logTruncated}, but for a leader that applies entries before its sync ends. */
-  public void committedUnsynced(Machine machine) {
+  public void committedUnsynced(SimMachine machine) {
     crashSometimes(machine, unsyncedCuts, UNSYNCED_CRASH_ONE_IN);
   }
 
   /** Crashes a machine that is about to become one of very few voters, if the plan has crashes. */
-  void newVoter(Machine machine) {
+  void newVoter(SimMachine machine) {
     crashSometimes(machine, memberCuts, 1);
   }
 
-  private void crashSometimes(Machine machine, SeededRandom own, int oneIn) {
+  private void crashSometimes(SimMachine machine, SeededRandom own, int oneIn) {
     Map<Fault, Long> faults = world.plan().faults();
     boolean kills = faults.containsKey(Fault.KILL);
     boolean cutsPower = faults.containsKey(Fault.POWER);
@@ -241,7 +241,7 @@ public final class Nemesis {
     }
   }
 
-  private long other(Machine machine, SeededRandom own) {
+  private long other(SimMachine machine, SeededRandom own) {
     long step = 1L + own.below(world.size() - 1);
     return 1 + (machine.id() - 1 + step) % world.size();
   }
@@ -252,7 +252,7 @@ public final class Nemesis {
   }
 
   /** Crashes a process and restarts it later. */
-  void killed(Machine machine, SeededRandom own, boolean power) {
+  void killed(SimMachine machine, SeededRandom own, boolean power) {
     if (power) {
       machine.cutPower();
     } else {
@@ -262,7 +262,7 @@ public final class Nemesis {
   }
 
   /** Restarts a machine after a random delay. */
-  void startLater(Machine machine, SeededRandom own) {
+  void startLater(SimMachine machine, SeededRandom own) {
     long start = world.nowNanos() + own.logUniform(MILLI, 10 * electionNanos);
     world.at(start, machine::start);
     if (own.below(3) == 0) {
@@ -292,7 +292,7 @@ public final class Nemesis {
     cut(cut, until);
   }
 
-  private void isolate(Machine machine, SeededRandom own, long until) {
+  private void isolate(SimMachine machine, SeededRandom own, long until) {
     int way = own.below(3);
     List<long[]> cut = new ArrayList<>();
     for (long other = 1; other <= world.size(); other++) {
@@ -314,7 +314,7 @@ public final class Nemesis {
   }
 
   /** Makes an isolated leader append entries that cannot commit, so that its log is the longest. */
-  private static void appendAlone(Machine machine) {
+  private static void appendAlone(SimMachine machine) {
     Incarnation process = machine.process();
     if (process == null || !process.leads()) {
       return;
@@ -330,11 +330,11 @@ public final class Nemesis {
    * Kills the new leader soon after the old one was isolated, and reconnects the old one with its
    * uncommitted entries.
    */
-  private void succeed(Machine returns, SeededRandom own, List<long[]> cut, int looks) {
+  private void succeed(SimMachine returns, SeededRandom own, List<long[]> cut, int looks) {
     world.at(
         world.nowNanos() + electionNanos / 16,
         () -> {
-          Machine successor = leaderBeside(returns);
+          SimMachine successor = leaderBeside(returns);
           if (over || looks == 0) {
             return;
           }
@@ -348,8 +348,8 @@ public final class Nemesis {
         });
   }
 
-  private @Nullable Machine leaderBeside(Machine other) {
-    for (Machine machine : world.machines()) {
+  private @Nullable SimMachine leaderBeside(SimMachine other) {
+    for (SimMachine machine : world.machines()) {
       if (machine != other && machine.leads() && hasCommittedAll(machine)) {
         return machine;
       }
@@ -357,7 +357,7 @@ public final class Nemesis {
     return null;
   }
 
-  private static boolean hasCommittedAll(Machine machine) {
+  private static boolean hasCommittedAll(SimMachine machine) {
     Incarnation process = machine.process();
     return process != null
         && process.raft().lastTerm() == process.raft().term()

@@ -17,7 +17,7 @@ import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimDisk;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
-import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.marks.SimMarks;
 import dev.balsa.simulator.store.TableClients;
@@ -38,9 +38,9 @@ public final class TableCorruptions {
   /** The time for the scrubber to find a corrupt table and for the repair, in election timeouts. */
   private static final int REPAIR_TIMEOUTS_MAX = 1_000;
 
-  private record Corruption(Machine machine, long member, ListedFile table, Inode file) {}
+  private record Corruption(SimMachine machine, long member, ListedFile table, Inode file) {}
 
-  private record Damage(Machine machine, ListedFile table, FileCorruption kind, long seed) {}
+  private record Damage(SimMachine machine, ListedFile table, FileCorruption kind, long seed) {}
 
   private final World world;
   private final Nemesis nemesis;
@@ -52,9 +52,9 @@ public final class TableCorruptions {
   }
 
   /** Makes every read of a table fail on the given machines for a while. */
-  void failReads(List<Machine> machines, long untilNanos) {
+  void failReads(List<SimMachine> machines, long untilNanos) {
     world.mark(SimMarks.TABLES_UNREADABLE);
-    for (Machine machine : machines) {
+    for (SimMachine machine : machines) {
       machine.disk().failTableReads(true);
       world.at(untilNanos, () -> machine.disk().failTableReads(false));
     }
@@ -66,7 +66,7 @@ public final class TableCorruptions {
    *
    * @param includesKeys whether all members but one may also lose a part of their other tables
    */
-  public void corruptAll(List<Machine> members, boolean includesKeys, SeededRandom random) {
+  public void corruptAll(List<SimMachine> members, boolean includesKeys, SeededRandom random) {
     for (int tried = 0; tried < TRIES_MAX; tried++) {
       world.runUntil(world.nowNanos() + random.below(world.plan().electionNanos()));
       List<Damage> damages = new ArrayList<>();
@@ -74,7 +74,7 @@ public final class TableCorruptions {
       boolean isEverywhere = damages.size() == members.size();
       if (members.stream().allMatch(machine -> machine.disk().stepsInFlight() == 0)
           && !(isEverywhere && losesAValue(damages))) {
-        Machine keepsKeys = random.pick(members);
+        SimMachine keepsKeys = random.pick(members);
         members.stream()
             .filter(machine -> includesKeys && machine != keepsKeys)
             .forEach(machine -> damages.addAll(choose(machine, false, random)));
@@ -86,7 +86,8 @@ public final class TableCorruptions {
     }
   }
 
-  private static List<Damage> choose(Machine machine, boolean isChangeTable, SeededRandom random) {
+  private static List<Damage> choose(
+      SimMachine machine, boolean isChangeTable, SeededRandom random) {
     List<ListedFile> tables =
         machine.stateFiles().durableList().stream()
             .filter(table ->
@@ -146,7 +147,7 @@ public final class TableCorruptions {
 
   /** Returns false if the disk is busy. */
   private boolean inflict(Damage damage) {
-    Machine machine = damage.machine;
+    SimMachine machine = damage.machine;
     SeededRandom random = new SeededRandom(damage.seed);
     Inode file = machine.disk().corrupt(damage.table.fileName(), damage.kind, random);
     if (file == null) {
@@ -164,11 +165,11 @@ public final class TableCorruptions {
   }
 
   /** Corrupts a listed table once the disk is idle, if a majority keeps intact tables. */
-  void corrupt(Machine machine, SeededRandom own) {
+  void corrupt(SimMachine machine, SeededRandom own) {
     corrupt(machine, own, 0);
   }
 
-  private void corrupt(Machine machine, SeededRandom own, int tried) {
+  private void corrupt(SimMachine machine, SeededRandom own, int tried) {
     List<ListedFile> tables = machine.stateFiles().durableList();
     if (nemesis.isOver() || tables.isEmpty() || !admits(machine)) {
       return;
@@ -183,7 +184,7 @@ public final class TableCorruptions {
     }
   }
 
-  private boolean admits(Machine machine) {
+  private boolean admits(SimMachine machine) {
     removeHealed();
     long intact =
         world.machines().stream()

@@ -10,7 +10,7 @@ import dev.balsa.node.RequestException;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
-import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.marks.SimMarks;
 import dev.balsa.simulator.plan.LevelPlan;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An operator who moves the members to the newer build and back, one at a time, and tries to raise
  * the cluster level at any moment. The operator also starts the older build during and after a
- * raise, by mistake. A {@link Machine} whose build stops as unsupported gets the newer one.
+ * raise, by mistake. A {@link SimMachine} whose build stops as unsupported gets the newer one.
  */
 public final class Upgrades {
   private static final int TURN_BACK_ONE_IN = 10;
@@ -58,7 +58,7 @@ public final class Upgrades {
   }
 
   /** Takes the next step of a rolling upgrade or a rollback. */
-  void changeBuild(Machine any, SeededRandom own) {
+  void changeBuild(SimMachine any, SeededRandom own) {
     if (isRaised() && own.below(MISTAKE_ONE_IN) == 0) {
       restart(any, LevelPlan.OLD, own);
       return;
@@ -70,7 +70,7 @@ public final class Upgrades {
       forward = !forward;
     }
     target = forward || isRaised() ? LevelPlan.NEW : LevelPlan.OLD;
-    List<Machine> remaining =
+    List<SimMachine> remaining =
         world.machines().stream()
             .filter(each -> !each.hasLeft() && !each.build().equals(target))
             .toList();
@@ -81,7 +81,7 @@ public final class Upgrades {
     }
   }
 
-  private void restart(Machine machine, Build build, SeededRandom own) {
+  private void restart(SimMachine machine, Build build, SeededRandom own) {
     if (build.equals(LevelPlan.NEW)) {
       world.mark(SimMarks.BUILD_UPGRADED);
     } else if (!isRaised() && machine.build().equals(LevelPlan.NEW)) {
@@ -92,7 +92,7 @@ public final class Upgrades {
   }
 
   /** Calls {@code upgrade()} on a member, and sometimes starts an older build meanwhile. */
-  void upgrade(Machine machine, SeededRandom own) {
+  void upgrade(SimMachine machine, SeededRandom own) {
     Incarnation process = machine.process();
     if (process == null || !LevelPlan.isMixed(world.plan())) {
       return;
@@ -103,13 +103,13 @@ public final class Upgrades {
     }
     var unused = upgrade(process);
     if (!isRaised() && own.below(MISTAKE_ONE_IN) == 0) {
-      Machine mistaken = own.pick(world.machines());
+      SimMachine simMachine = own.pick(world.machines());
       long stepNanos = world.plan().network().delayNanos() + world.plan().disk().syncNanos();
       world.at(
           world.nowNanos() + own.below(6 * stepNanos),
           () -> {
-            if (!nemesis.isOver() && mistaken.build().equals(LevelPlan.NEW)) {
-              restart(mistaken, LevelPlan.OLD, own);
+            if (!nemesis.isOver() && simMachine.build().equals(LevelPlan.NEW)) {
+              restart(simMachine, LevelPlan.OLD, own);
             }
           });
     }
@@ -173,7 +173,7 @@ public final class Upgrades {
    *
    * @return whether any member ran an older build after a raise
    */
-  public boolean awaitOldBuilds(Supplier<List<Machine>> members) {
+  public boolean awaitOldBuilds(Supplier<List<SimMachine>> members) {
     BooleanSupplier remain =
         () ->
             members.get().stream().anyMatch(each -> each.build().equals(LevelPlan.OLD))
@@ -183,14 +183,14 @@ public final class Upgrades {
     return any;
   }
 
-  private static boolean hasRaise(Machine machine) {
+  private static boolean hasRaise(SimMachine machine) {
     Incarnation process = machine.process();
     return process != null && process.raft().configuration().level() > ClusterLevel.FIRST;
   }
 
   /** Restarts the given members with the newer build, unless they have it. */
-  public void installNewBuilds(List<Machine> members) {
-    for (Machine machine : members) {
+  public void installNewBuilds(List<SimMachine> members) {
+    for (SimMachine machine : members) {
       if (!machine.build().equals(LevelPlan.NEW)) {
         machine.install(LevelPlan.NEW);
         machine.start();
@@ -202,29 +202,29 @@ public final class Upgrades {
    * Raises the level of a healthy cluster of newer builds. A call is repeated if it fails, because
    * even a healthy cluster may transfer its leadership meanwhile.
    */
-  public void raise(Supplier<List<Machine>> members, SeededRandom random) {
+  public void raise(Supplier<List<SimMachine>> members, SeededRandom random) {
     if (!isRaised()) {
       world.mark(SimMarks.LEVEL_RAISED_HEALED);
     }
     String property = "a healed cluster of new builds raises its level";
     for (int call = 1; ; call++) {
-      await(property, () -> members.get().stream().allMatch(Machine::isUp));
-      Machine asked = random.pick(members.get());
-      CompletableFuture<Integer> outcome = upgrade(Objects.requireNonNull(asked.process()));
+      await(property, () -> members.get().stream().allMatch(SimMachine::isUp));
+      SimMachine simMachine = random.pick(members.get());
+      CompletableFuture<Integer> outcome = upgrade(Objects.requireNonNull(simMachine.process()));
       await(property, outcome::isDone);
       if (!outcome.isCompletedExceptionally()) {
         break;
       }
       if (call == CALLS_MAX) {
         throw new InvariantViolation(
-            property, "member " + asked.member() + ": " + outcome.exceptionNow());
+            property, "member " + simMachine.member() + ": " + outcome.exceptionNow());
       }
       world.runUntil(world.nowNanos() + 4 * world.plan().electionNanos());
     }
     await(property, () -> members.get().stream().allMatch(Upgrades::isAtTestLevel));
   }
 
-  private static boolean isAtTestLevel(Machine machine) {
+  private static boolean isAtTestLevel(SimMachine machine) {
     Incarnation process = machine.process();
     return process != null && process.node().level() == ClusterLevel.TEST;
   }

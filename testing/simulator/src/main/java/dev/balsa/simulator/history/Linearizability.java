@@ -50,7 +50,7 @@ public final class Linearizability {
   }
 
   /** Checks every object in a history and returns the first failure found, if any. */
-  public <S, A> Verdict check(Model<S, A> model, List<Operation<A>> history) {
+  public <S, A> LinearizabilityResult check(Model<S, A> model, List<Operation<A>> history) {
     Map<String, List<Integer>> objects = new TreeMap<>();
     for (int i = 0; i < history.size(); i++) {
       Operation<A> operation = history.get(i);
@@ -67,14 +67,14 @@ public final class Linearizability {
         slice *= 2;
       }
       Search<S, A> search = open.remove();
-      Verdict verdict = search.advance(slice, stepsMax);
+      LinearizabilityResult verdict = search.advance(slice, stepsMax);
       if (verdict == null) {
         open.add(search);
-      } else if (!(verdict instanceof Verdict.Linearizable)) {
+      } else if (!(verdict instanceof LinearizabilityResult.Linearizable)) {
         return verdict;
       }
     }
-    return new Verdict.Linearizable();
+    return new LinearizabilityResult.Linearizable();
   }
 
   /** A call or a return in the event list. */
@@ -165,11 +165,11 @@ public final class Linearizability {
     }
 
     /** Continues the search for the given number of steps; returns null if it is unfinished. */
-    @Nullable Verdict advance(long sliceSteps, long stepsMax) {
+    @Nullable LinearizabilityResult advance(long sliceSteps, long stepsMax) {
       long pause = steps + sliceSteps;
       while (completedLeft > 0) {
         if (steps >= stepsMax) {
-          return new Verdict.OutOfSteps(key, steps);
+          return new LinearizabilityResult.OutOfSteps(key, steps);
         }
         if (steps >= pause) {
           return null;
@@ -192,13 +192,13 @@ public final class Linearizability {
         rememberLongest(at);
         Choice<S> last = choices.poll();
         if (last == null) {
-          return new Verdict.NotLinearizable(key, longest, indexes.get(stuck));
+          return new LinearizabilityResult.NotLinearizable(key, longest, indexes.get(stuck));
         }
         state = last.stateBefore();
         takeBack(last.call());
         at = last.call().after;
       }
-      return new Verdict.Linearizable();
+      return new LinearizabilityResult.Linearizable();
     }
 
     /** Linearizes a call and returns the new state, or null if it is invalid or already visited. */

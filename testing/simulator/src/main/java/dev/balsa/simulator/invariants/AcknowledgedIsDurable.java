@@ -18,7 +18,7 @@ final class AcknowledgedIsDurable implements Property {
   }
 
   @Override
-  public void sending(Member member, Message message) {
+  public void sending(MemberObservation member, Message message) {
     if (!(message instanceof Message.AppendEntriesResponse response)
         || !response.success()
         || response.matchIndex() == 0) {
@@ -35,7 +35,7 @@ final class AcknowledgedIsDurable implements Property {
               + ", but its disk has term "
               + member.durableState.term());
     }
-    Member leader = cluster.member(response.to());
+    MemberObservation leader = cluster.member(response.to());
     boolean leads = leader.role == RoleName.LEADER && leader.term == response.term();
     if (!leads || member.durableState.term() > response.term()) {
       return;

@@ -25,7 +25,7 @@ final class ActiveMemberIsNotReplaced implements Property {
   }
 
   @Override
-  public void hearing(Member member, Message message, long nowNanos) {
+  public void hearing(MemberObservation member, Message message, long nowNanos) {
     if (member.role == RoleName.LEADER
         && message instanceof Message.AppendEntriesResponse
         && message.term() == member.term) {
@@ -36,7 +36,7 @@ final class ActiveMemberIsNotReplaced implements Property {
   }
 
   @Override
-  public void readmitting(Member leader, long former, long nowNanos) {
+  public void readmitting(MemberObservation leader, long former, long nowNanos) {
     Heard heard = leaders.of(leader).of(former);
     if (heard.term == leader.term && nowNanos - heard.nanos < silentNanos) {
       throw new InvariantViolation(

@@ -10,7 +10,7 @@ final class AppliedOnce implements Property {
   private static final String NAME = "each entry is applied once, in order";
 
   @Override
-  public void restoring(Member member, SnapshotMeta meta, long stateHash) {
+  public void restoring(MemberObservation member, SnapshotMeta meta, long stateHash) {
     boolean mayRepeat = member.hasCorruptFile;
     member.hasCorruptFile = false;
     if (meta.index() < member.appliedIndex + (mayRepeat ? 0 : 1)) {
@@ -20,7 +20,7 @@ final class AppliedOnce implements Property {
   }
 
   @Override
-  public void applying(Member member, Entry entry, long stateHash) {
+  public void applying(MemberObservation member, Entry entry, long stateHash) {
     if (entry.index() != member.appliedIndex + 1) {
       throw new InvariantViolation(
           NAME, member + " applies entry " + entry.index() + " after " + member.appliedIndex);

@@ -34,12 +34,13 @@ final class BacktracksByTerm implements Property {
       new PerMember<>(() -> new PerMember<>(Follower::new));
 
   @Override
-  public void changed(Member member) {
+  public void changed(MemberObservation member) {
     leaders.clear(member);
   }
 
   @Override
-  public void responded(Member member, Message.AppendEntriesResponse response, long nowNanos) {
+  public void responded(
+      MemberObservation member, Message.AppendEntriesResponse response, long nowNanos) {
     Follower follower = leaders.of(member).of(response.from());
     if (response.success()) {
       follower.acknowledged = Math.max(follower.acknowledged, response.matchIndex());
@@ -57,7 +58,7 @@ final class BacktracksByTerm implements Property {
   }
 
   @Override
-  public void turned(Member member, long nowNanos, List<Effect> effects) {
+  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
     if (member.role != RoleName.LEADER) {
       return;
     }
@@ -75,7 +76,7 @@ final class BacktracksByTerm implements Property {
     leaders.of(member).all().forEach(follower -> follower.agreesAtMost = follower.heardAtMost);
   }
 
-  private void check(Member member, Message.AppendEntries request) {
+  private void check(MemberObservation member, Message.AppendEntries request) {
     Follower follower = leaders.of(member).of(request.to());
     long atMost = Math.max(follower.agreesAtMost, follower.acknowledged);
     if (request.prevLogIndex() > atMost) {

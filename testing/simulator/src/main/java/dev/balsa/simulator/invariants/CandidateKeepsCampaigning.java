@@ -14,7 +14,7 @@ final class CandidateKeepsCampaigning implements Property {
   private boolean heard;
 
   @Override
-  public void hearing(Member member, Message message, long nowNanos) {
+  public void hearing(MemberObservation member, Message message, long nowNanos) {
     heard |=
         message instanceof Message.AppendEntries
             || message instanceof Message.RequestVote
@@ -22,7 +22,7 @@ final class CandidateKeepsCampaigning implements Property {
   }
 
   @Override
-  public void turned(Member member, long nowNanos, List<Effect> effects) {
+  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
     boolean campaigned =
         member.roleBefore == RoleName.CANDIDATE || member.roleBefore == RoleName.PRE_CANDIDATE;
     boolean gaveUp =

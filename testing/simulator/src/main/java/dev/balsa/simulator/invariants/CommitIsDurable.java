@@ -18,7 +18,7 @@ final class CommitIsDurable implements Property {
   private final Set<Long> snapshots = new HashSet<>();
 
   @Override
-  public void committing(Member member, long index, boolean isNews) {
+  public void committing(MemberObservation member, long index, boolean isNews) {
     if (member.role != RoleName.LEADER) {
       check(member, index, "applied entries are locally durable");
     }
@@ -30,18 +30,19 @@ final class CommitIsDurable implements Property {
   }
 
   @Override
-  public void starting(Member member, HardState state, ObservedLog found, LogId snapshot) {
+  public void starting(
+      MemberObservation member, HardState state, ObservedLog found, LogId snapshot) {
     snapshots.add(snapshot.index());
   }
 
   @Override
-  public void keeping(Member member, SnapshotMeta meta) {
+  public void keeping(MemberObservation member, SnapshotMeta meta) {
     if (snapshots.add(meta.index()) && meta.index() <= member.appliedIndex) {
       check(member, meta.index(), "a member snapshots only locally durable entries");
     }
   }
 
-  private static void check(Member member, long index, String property) {
+  private static void check(MemberObservation member, long index, String property) {
     if (!member.keeps(index, member.log.termAt(index))) {
       throw new InvariantViolation(
           property,

@@ -62,24 +62,25 @@ final class CommitsAreAnnounced implements Property {
   }
 
   @Override
-  public void beginning(Member member) {
+  public void beginning(MemberObservation member) {
     leaders.clear(member);
   }
 
   @Override
-  public void changed(Member member) {
+  public void changed(MemberObservation member) {
     leaders.clear(member);
   }
 
   @Override
-  public void asking(Member member, Event request) {
+  public void asking(MemberObservation member, Event request) {
     if (request instanceof Event.Propose proposal && proposal.forwarder() != HardState.NONE) {
       leaders.of(member).forwarders.put(proposal.id(), proposal.forwarder());
     }
   }
 
   @Override
-  public void responded(Member member, Message.AppendEntriesResponse response, long nowNanos) {
+  public void responded(
+      MemberObservation member, Message.AppendEntriesResponse response, long nowNanos) {
     Follower follower = leaders.of(member).followers.of(response.from());
     follower.heardNanos = nowNanos;
     if (!response.success()) {
@@ -92,7 +93,7 @@ final class CommitsAreAnnounced implements Property {
   }
 
   @Override
-  public void turned(Member member, long nowNanos, List<Effect> effects) {
+  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
     Leadership leader = leaders.of(member);
     for (int i = 0; i < effects.size(); i++) {
       switch (effects.get(i)) {
@@ -138,7 +139,7 @@ final class CommitsAreAnnounced implements Property {
     }
   }
 
-  private void check(Member leader, long to, Follower follower, long nowNanos) {
+  private void check(MemberObservation leader, long to, Follower follower, long nowNanos) {
     if (follower.hasRejected) {
       follower.hasRejected = false;
       follower.sentIndex = 0;

@@ -22,7 +22,7 @@ final class CommitsOwnTerm implements Property {
   }
 
   @Override
-  public void committing(Member member, long index, boolean isNews) {
+  public void committing(MemberObservation member, long index, boolean isNews) {
     if (isNews && member.role == RoleName.LEADER && member.log.termAt(index) == member.term) {
       announced = Math.max(announced, index);
     } else if (isNews && index > announced && !hasLed(member)) {
@@ -41,17 +41,18 @@ final class CommitsOwnTerm implements Property {
     }
   }
 
-  private static boolean hasLed(Member member) {
+  private static boolean hasLed(MemberObservation member) {
     return member.role == RoleName.LEADER || member.roleBefore == RoleName.LEADER;
   }
 
   @Override
-  public void beginning(Member member) {
+  public void beginning(MemberObservation member) {
     matches.clear(member);
   }
 
   @Override
-  public void responded(Member member, Message.AppendEntriesResponse response, long nowNanos) {
+  public void responded(
+      MemberObservation member, Message.AppendEntriesResponse response, long nowNanos) {
     if (response.success()) {
       matches.of(member).merge(response.from(), response.matchIndex(), Math::max);
     }
@@ -59,7 +60,7 @@ final class CommitsOwnTerm implements Property {
 
   /** A leader may step down before it has announced its commits to any member. */
   @Override
-  public void turned(Member member, long nowNanos, List<Effect> effects) {
+  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
     if (member.roleBefore == RoleName.LEADER
         && (member.role != RoleName.LEADER || member.term != member.termBefore)) {
       for (long index = member.log.lastIndex(); index > announced; index--) {
@@ -71,7 +72,7 @@ final class CommitsOwnTerm implements Property {
     }
   }
 
-  private boolean hasCounted(Member leader, long index) {
+  private boolean hasCounted(MemberObservation leader, long index) {
     Map<Long, Long> heard = matches.of(leader);
     return cluster.counting(leader, index).stream()
         .anyMatch(configuration ->
@@ -84,7 +85,7 @@ final class CommitsOwnTerm implements Property {
   }
 
   @Override
-  public void sending(Member member, Message message) {
+  public void sending(MemberObservation member, Message message) {
     if (!(message instanceof Message.AppendEntries request)
         || request.leaderCommit() <= announced
         || member.term != request.term()) {

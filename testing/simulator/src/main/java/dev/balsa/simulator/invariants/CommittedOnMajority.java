@@ -24,14 +24,14 @@ final class CommittedOnMajority implements Property {
   }
 
   @Override
-  public void committing(Member member, long index, boolean isNews) {
+  public void committing(MemberObservation member, long index, boolean isNews) {
     if (isNews && index > announcedIndex) {
       check(member, index);
     }
   }
 
   @Override
-  public void sending(Member member, Message message) {
+  public void sending(MemberObservation member, Message message) {
     if (message instanceof Message.AppendEntries request
         && request.leaderCommit() > announcedIndex
         && request.leaderCommit() > cluster.committed.lastIndex()
@@ -41,7 +41,7 @@ final class CommittedOnMajority implements Property {
     }
   }
 
-  private void check(Member member, long index) {
+  private void check(MemberObservation member, long index) {
     long term = member.log.termAt(index);
     for (Configuration configuration : cluster.counting(member, index)) {
       if (cluster.isDurableOnQuorum(configuration, index, term)) {
@@ -62,7 +62,7 @@ final class CommittedOnMajority implements Property {
   }
 
   @Override
-  public void storing(Member member, Entry entry) {
+  public void storing(MemberObservation member, Entry entry) {
     long index = entry.index();
     ObservedLog committed = cluster.committed;
     if (index > committed.lastIndex() || index > member.durable.lastIndex()) {
@@ -83,7 +83,7 @@ final class CommittedOnMajority implements Property {
   }
 
   /** After a joint configuration commits, a leader may count only the new voters (§6). */
-  private boolean stays(Member loses, long index) {
+  private boolean stays(MemberObservation loses, long index) {
     Configuration newHalf = new Configuration(cluster.configuration().voters());
     long term = cluster.committed.termAt(index);
     return Quorum.agrees(newHalf, id -> id != loses.id && cluster.isDurableOn(id, index, term));

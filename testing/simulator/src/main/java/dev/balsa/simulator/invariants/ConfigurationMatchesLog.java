@@ -22,7 +22,7 @@ final class ConfigurationMatchesLog implements Property {
   }
 
   @Override
-  public void knowing(Member member, Configuration inForce) {
+  public void knowing(MemberObservation member, Configuration inForce) {
     Seen last = seen.of(member);
     long index = member.log.configurationIndex();
     if (index == last.index && inForce.equals(last.inForce)) {

@@ -16,7 +16,7 @@ final class ConfigurationsOverlap implements Property {
   }
 
   @Override
-  public void appending(Member member, Entry entry) {
+  public void appending(MemberObservation member, Entry entry) {
     if (entry.kind() != EntryKind.CONFIGURATION) {
       return;
     }

@@ -11,7 +11,7 @@ final class CorruptMemberIsFenced implements Property {
   private static final String NAME = "a corrupt member does not participate";
 
   @Override
-  public void sending(Member member, Message message) {
+  public void sending(MemberObservation member, Message message) {
     if (member.rejected && promises(message)) {
       throw new InvariantViolation(NAME, member + " detected corruption but sends " + message);
     }
@@ -25,7 +25,7 @@ final class CorruptMemberIsFenced implements Property {
   }
 
   @Override
-  public void starting(Member member, HardState state, ObservedLog found) {
+  public void starting(MemberObservation member, HardState state, ObservedLog found) {
     if (member.rejected) {
       throw new InvariantViolation(NAME, member + " detected corruption but restarts");
     }

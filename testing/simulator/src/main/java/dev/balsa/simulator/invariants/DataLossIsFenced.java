@@ -16,7 +16,7 @@ final class DataLossIsFenced implements Property {
   }
 
   @Override
-  public void sending(Member member, Message message) {
+  public void sending(MemberObservation member, Message message) {
     if (member.forgot
         && CorruptMemberIsFenced.promises(message)
         && !cluster.member(message.to()).forgot) {

@@ -9,7 +9,7 @@ import dev.balsa.core.RoleName;
  */
 final class DemotedLeaderStepsDown implements Property {
   @Override
-  public void knowing(Member member, Configuration inForce) {
+  public void knowing(MemberObservation member, Configuration inForce) {
     if (member.role == RoleName.LEADER
         && !inForce.isJoint()
         && !inForce.votes(member.id)

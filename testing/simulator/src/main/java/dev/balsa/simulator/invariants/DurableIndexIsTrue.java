@@ -15,7 +15,7 @@ final class DurableIndexIsTrue implements Property {
   }
 
   @Override
-  public void sending(Member member, Message message) {
+  public void sending(MemberObservation member, Message message) {
     if (!(message instanceof Message.AppendEntries request)
         || request.durableIndex() == 0
         || request.term() != member.term) {

@@ -25,7 +25,7 @@ final class ElectedByMajority implements Property {
   }
 
   @Override
-  public void sending(Member member, Message message) {
+  public void sending(MemberObservation member, Message message) {
     if (message instanceof Message.RequestVoteResponse response && response.granted()) {
       voters
           .computeIfAbsent(new Candidacy(response.to(), response.term()), any -> new HashSet<>())
@@ -34,7 +34,7 @@ final class ElectedByMajority implements Property {
   }
 
   @Override
-  public void changed(Member member) {
+  public void changed(MemberObservation member) {
     if (member.role != RoleName.LEADER) {
       return;
     }

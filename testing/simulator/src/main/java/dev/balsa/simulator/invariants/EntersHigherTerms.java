@@ -13,7 +13,7 @@ final class EntersHigherTerms implements Property {
   private long heardTerm;
 
   @Override
-  public void hearing(Member member, Message message, long nowNanos) {
+  public void hearing(MemberObservation member, Message message, long nowNanos) {
     boolean mayDisturb =
         message instanceof Message.RequestVote || message instanceof Message.PreVote;
     if (!mayDisturb) {
@@ -22,7 +22,7 @@ final class EntersHigherTerms implements Property {
   }
 
   @Override
-  public void turned(Member member, long nowNanos, List<Effect> effects) {
+  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
     long heard = heardTerm;
     heardTerm = 0;
     if (member.term < heard) {

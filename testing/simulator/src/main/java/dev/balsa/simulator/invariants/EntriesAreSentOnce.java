@@ -27,12 +27,12 @@ final class EntriesAreSentOnce implements Property {
   }
 
   @Override
-  public void beginning(Member member) {
+  public void beginning(MemberObservation member) {
     followers.clear(member);
   }
 
   @Override
-  public void hearing(Member member, Message message, long nowNanos) {
+  public void hearing(MemberObservation member, Message message, long nowNanos) {
     Received received = followers.of(member);
     if (!(message instanceof Message.AppendEntries request)
         || request.entries().isEmpty()
@@ -60,7 +60,7 @@ final class EntriesAreSentOnce implements Property {
   }
 
   @Override
-  public void turned(Member member, long nowNanos, List<Effect> effects) {
+  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
     Received received = followers.of(member);
     for (Entry last : received.lastEntriesOfTurn) {
       if (member.log.holds(last.index(), last.term())) {

@@ -12,7 +12,7 @@ final class EqualStates implements Property {
   private final List<Long> hashes = new ArrayList<>();
 
   @Override
-  public void restoring(Member member, SnapshotMeta meta, long stateHash) {
+  public void restoring(MemberObservation member, SnapshotMeta meta, long stateHash) {
     int at = (int) meta.index() - 1;
     if (at >= hashes.size() || hashes.get(at) != stateHash) {
       throw new InvariantViolation(
@@ -24,7 +24,7 @@ final class EqualStates implements Property {
   }
 
   @Override
-  public void applying(Member member, Entry entry, long stateHash) {
+  public void applying(MemberObservation member, Entry entry, long stateHash) {
     int at = (int) entry.index() - 1;
     if (at == hashes.size()) {
       hashes.add(stateHash);

@@ -15,7 +15,7 @@ final class EveryRequestGetsResponse implements Property {
   private final List<Message> requests = new ArrayList<>();
 
   @Override
-  public void hearing(Member member, Message message, long nowNanos) {
+  public void hearing(MemberObservation member, Message message, long nowNanos) {
     if (message instanceof Message.RequestVote
         || message instanceof Message.PreVote
         || message instanceof Message.AppendEntries) {
@@ -24,7 +24,7 @@ final class EveryRequestGetsResponse implements Property {
   }
 
   @Override
-  public void turned(Member member, long nowNanos, List<Effect> effects) {
+  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
     for (int i = 0; i < requests.size(); i++) {
       Message request = requests.get(i);
       if (isDue(member, request) && !hasResponse(request, effects)) {
@@ -36,7 +36,7 @@ final class EveryRequestGetsResponse implements Property {
   }
 
   /** Requests from a term that was superseded during the turn need no response. */
-  private static boolean isDue(Member member, Message request) {
+  private static boolean isDue(MemberObservation member, Message request) {
     return request instanceof Message.PreVote
         || request.term() < member.termBefore
         || request.term() == member.term;

@@ -19,7 +19,7 @@ final class Figure3 implements Property {
   }
 
   @Override
-  public void changed(Member member) {
+  public void changed(MemberObservation member) {
     if (member.role == RoleName.LEADER) {
       properties.elected(
           member.id, member.term, entry -> member.log.holds(entry.index(), entry.term()));
@@ -27,7 +27,7 @@ final class Figure3 implements Property {
   }
 
   @Override
-  public void sending(Member member, Message message) {
+  public void sending(MemberObservation member, Message message) {
     if (message instanceof Message.RequestVoteResponse response && response.granted()) {
       properties.voted(member.id, response.term(), response.to());
     } else if (message instanceof Message.RequestVote request) {
@@ -36,7 +36,7 @@ final class Figure3 implements Property {
   }
 
   @Override
-  public void appending(Member member, Entry entry) {
+  public void appending(MemberObservation member, Entry entry) {
     if (member.role == RoleName.LEADER) {
       properties.leaderWrote(member.id, entry.index(), member.log.lastIndex());
       if (entry.term() != member.term) {
@@ -53,14 +53,14 @@ final class Figure3 implements Property {
   }
 
   @Override
-  public void starting(Member member, HardState state, ObservedLog found) {
+  public void starting(MemberObservation member, HardState state, ObservedLog found) {
     for (long index = 1; index <= found.lastIndex(); index++) {
       properties.stored(found.at(index), found.termAt(index - 1));
     }
   }
 
   @Override
-  public void committing(Member member, long index, boolean isNews) {
+  public void committing(MemberObservation member, long index, boolean isNews) {
     // By Log Matching, the last entry that others have committed covers all earlier ones.
     long common = Math.min(index, properties.committed().size());
     for (long next = Math.max(1, common); next <= index; next++) {
@@ -69,7 +69,7 @@ final class Figure3 implements Property {
   }
 
   @Override
-  public void applying(Member member, Entry entry, long stateHash) {
+  public void applying(MemberObservation member, Entry entry, long stateHash) {
     if (entry.index() > properties.committed().size()) {
       throw new InvariantViolation(
           "state machine safety",

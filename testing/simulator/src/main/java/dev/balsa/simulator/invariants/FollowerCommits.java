@@ -20,7 +20,7 @@ final class FollowerCommits implements Property {
   }
 
   @Override
-  public void hearing(Member member, Message message, long nowNanos) {
+  public void hearing(MemberObservation member, Message message, long nowNanos) {
     if (message instanceof Message.AppendEntries request) {
       Asked now = asked.of(member);
       now.requests++;
@@ -30,7 +30,7 @@ final class FollowerCommits implements Property {
   }
 
   @Override
-  public void turned(Member member, long nowNanos, List<Effect> effects) {
+  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
     Asked now = asked.of(member);
     if (now.requests == 1) {
       List<Message.AppendEntriesResponse> responses = new ArrayList<>();
@@ -48,7 +48,8 @@ final class FollowerCommits implements Property {
     now.requests = 0;
   }
 
-  private static void check(Member member, Asked now, Message.AppendEntriesResponse response) {
+  private static void check(
+      MemberObservation member, Asked now, Message.AppendEntriesResponse response) {
     long known = Math.min(now.leaderCommit, response.matchIndex());
     if (member.commitIndex < known) {
       throw new InvariantViolation(

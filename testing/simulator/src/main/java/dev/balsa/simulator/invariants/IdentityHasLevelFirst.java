@@ -16,7 +16,7 @@ public final class IdentityHasLevelFirst {
    * @param action describes what the member does, such as "writes a snapshot"
    * @param recorded the level in the identity file
    */
-  public static void check(Member member, String action, int level, int recorded) {
+  public static void check(MemberObservation member, String action, int level, int recorded) {
     if (level > recorded || recorded > member.highestLevel) {
       throw new InvariantViolation(
           NAME,

@@ -13,19 +13,19 @@ final class IntactCopyRemains implements Property {
   }
 
   @Override
-  public void committing(Member member, long index, boolean isNews) {
+  public void committing(MemberObservation member, long index, boolean isNews) {
     if (isNews) {
       check(index, member.log.termAt(index));
     }
   }
 
   @Override
-  public void corrupted(Member member) {
+  public void corrupted(MemberObservation member) {
     check(cluster.committed.lastIndex(), cluster.committed.lastTerm());
   }
 
   private void check(long index, long term) {
-    for (Member member : cluster.members()) {
+    for (MemberObservation member : cluster.members()) {
       if (!member.corrupted && member.keeps(index, term)) {
         return;
       }

@@ -132,7 +132,7 @@ public final class InvariantChecker {
   }
 
   private void started(long id, HardState state, LogId snapshot, LogId start, List<Entry> entries) {
-    Member member = cluster.member(id);
+    MemberObservation member = cluster.member(id);
     ObservedLog found = found(start, entries);
     Arrays.stream(starting).forEach(each -> each.starting(member, state, found, snapshot));
     begins(member, state, found, snapshot);
@@ -166,12 +166,13 @@ public final class InvariantChecker {
    * acknowledge entries.
    */
   public void forgot(long id, Recovered recovered, List<Entry> entries) {
-    Member member = cluster.member(id);
+    MemberObservation member = cluster.member(id);
     member.forget();
     begins(member, recovered.hardState(), found(recovered.start(), entries), snapshot(recovered));
   }
 
-  private void begins(Member member, HardState state, ObservedLog found, LogId snapshot) {
+  private void begins(
+      MemberObservation member, HardState state, ObservedLog found, LogId snapshot) {
     Arrays.stream(beginning).forEach(each -> each.beginning(member));
     member.log.copy(found);
     member.durable.copy(found);
@@ -193,7 +194,7 @@ public final class InvariantChecker {
 
   /** Called when a member's disk is corrupted. */
   public void corrupted(long id) {
-    Member member = cluster.member(id);
+    MemberObservation member = cluster.member(id);
     member.corrupted = true;
     Arrays.stream(corrupted).forEach(each -> each.corrupted(member));
   }
@@ -209,7 +210,7 @@ public final class InvariantChecker {
    * @param nowNanos the time on the member's clock
    */
   public void turned(long id, long nowNanos, List<Event> events, List<Effect> effects) {
-    Member member = cluster.member(id);
+    MemberObservation member = cluster.member(id);
     member.roleBefore = member.role;
     member.termBefore = member.term;
     for (int i = 0; i < events.size(); i++) {
@@ -242,7 +243,7 @@ public final class InvariantChecker {
 
   /** Called after a turn with the member's active configuration. */
   public void configurationActive(long id, Configuration inForce) {
-    Member member = cluster.member(id);
+    MemberObservation member = cluster.member(id);
     for (Property property : knowing) {
       property.knowing(member, inForce);
     }
@@ -250,11 +251,11 @@ public final class InvariantChecker {
 
   /** Called when a leader considers a member lost and is about to replace it. */
   public void readmits(long id, long former, long nowNanos) {
-    Member leader = cluster.member(id);
+    MemberObservation leader = cluster.member(id);
     Arrays.stream(readmitting).forEach(each -> each.readmitting(leader, former, nowNanos));
   }
 
-  private void happened(Member member, List<Effect> effects) {
+  private void happened(MemberObservation member, List<Effect> effects) {
     for (int i = 0; i < effects.size(); i++) {
       if (effects.get(i) instanceof Effect.RoleChanged changed) {
         member.role = changed.role();
@@ -275,7 +276,7 @@ public final class InvariantChecker {
     }
   }
 
-  private void handedOver(Member member, Effect.Persist write) {
+  private void handedOver(MemberObservation member, Effect.Persist write) {
     member.inFlight.add(write);
     HardState state = write.hardState();
     if (state != null) {
@@ -303,14 +304,14 @@ public final class InvariantChecker {
     }
   }
 
-  private void installed(Member member, SnapshotMeta meta) {
+  private void installed(MemberObservation member, SnapshotMeta meta) {
     for (Property property : committing) {
       property.committing(member, meta.index(), false);
     }
     member.commitIndex = meta.index();
   }
 
-  private void committed(Member member, long index) {
+  private void committed(MemberObservation member, long index) {
     ObservedLog committed = cluster.committed;
     boolean isNews = index > committed.lastIndex();
     for (Property property : committing) {
@@ -324,7 +325,7 @@ public final class InvariantChecker {
 
   /** Called when a member's oldest in-flight write becomes durable. */
   public void persisted(long id, Effect.Persist write) {
-    Member member = cluster.member(id);
+    MemberObservation member = cluster.member(id);
     Effect.Persist oldest = member.inFlight.poll();
     if (oldest == null || oldest.sequence() != write.sequence()) {
       throw new InvariantViolation(
@@ -349,7 +350,7 @@ public final class InvariantChecker {
 
   /** Called when a snapshot is durable on a member's disk. */
   public void snapshot(long id, SnapshotMeta meta) {
-    Member member = cluster.member(id);
+    MemberObservation member = cluster.member(id);
     if (meta.index() > member.snapshotIndex) {
       check(meta.logStart());
       for (Property property : keeping) {
@@ -361,7 +362,7 @@ public final class InvariantChecker {
 
   /** Called when a member applies an entry. */
   public void applied(long id, Entry entry, long stateHash) {
-    Member member = cluster.member(id);
+    MemberObservation member = cluster.member(id);
     for (Property property : applying) {
       property.applying(member, entry, stateHash);
     }
@@ -370,7 +371,7 @@ public final class InvariantChecker {
 
   /** Called when a member restores a snapshot. */
   public void restored(long id, SnapshotMeta meta, long stateHash) {
-    Member member = cluster.member(id);
+    MemberObservation member = cluster.member(id);
     for (Property property : restoring) {
       property.restoring(member, meta, stateHash);
     }
@@ -379,7 +380,7 @@ public final class InvariantChecker {
 
   /** Called when a member sends a message. */
   public void sent(Message message) {
-    Member member = cluster.member(message.from());
+    MemberObservation member = cluster.member(message.from());
     for (Property property : sending) {
       property.sending(member, message);
     }

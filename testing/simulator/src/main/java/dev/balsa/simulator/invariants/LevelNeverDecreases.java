@@ -17,7 +17,7 @@ public final class LevelNeverDecreases implements Property {
   }
 
   @Override
-  public void appending(Member member, Entry entry) {
+  public void appending(MemberObservation member, Entry entry) {
     if (entry.kind() != EntryKind.CONFIGURATION) {
       return;
     }
@@ -32,7 +32,7 @@ public final class LevelNeverDecreases implements Property {
   }
 
   /** Checks the level that a member reports as being in force. */
-  public static void check(Member member, int level) {
+  public static void check(MemberObservation member, int level) {
     if (level < member.level && !member.forgot) {
       throw new InvariantViolation(
           NAME, member + " is at level " + level + " after level " + member.level);

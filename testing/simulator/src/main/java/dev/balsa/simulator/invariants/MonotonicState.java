@@ -12,17 +12,17 @@ import java.util.Map;
 final class MonotonicState implements Property {
   private static final String NAME = "term, vote and commit index are monotonic";
 
-  private final Map<Member, HardState> last = new HashMap<>();
+  private final Map<MemberObservation, HardState> last = new HashMap<>();
 
   @Override
-  public void changed(Member member) {
+  public void changed(MemberObservation member) {
     if (!member.forgot && member.term < last(member).term()) {
       throw new InvariantViolation(NAME, member + " reverts to term " + member.term);
     }
   }
 
   @Override
-  public void voting(Member member, HardState state) {
+  public void voting(MemberObservation member, HardState state) {
     if (!member.forgot) {
       check(member, last(member), state);
     }
@@ -30,7 +30,7 @@ final class MonotonicState implements Property {
   }
 
   @Override
-  public void committing(Member member, long index, boolean isNews) {
+  public void committing(MemberObservation member, long index, boolean isNews) {
     if (index <= member.commitIndex) {
       throw new InvariantViolation(
           NAME, member + " reverts from commit index " + member.commitIndex + " to " + index);
@@ -38,16 +38,16 @@ final class MonotonicState implements Property {
   }
 
   @Override
-  public void starting(Member member, HardState state, ObservedLog found) {
+  public void starting(MemberObservation member, HardState state, ObservedLog found) {
     check(member, member.durableState, state);
     last.put(member, state);
   }
 
-  private HardState last(Member member) {
+  private HardState last(MemberObservation member) {
     return last.getOrDefault(member, HardState.INITIAL);
   }
 
-  private static void check(Member member, HardState before, HardState after) {
+  private static void check(MemberObservation member, HardState before, HardState after) {
     boolean sameTerm = before.term() == after.term();
     boolean fine =
         sameTerm

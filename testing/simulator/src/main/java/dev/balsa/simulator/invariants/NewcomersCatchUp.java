@@ -18,7 +18,7 @@ final class NewcomersCatchUp implements Property {
   }
 
   @Override
-  public void appending(Member member, Entry entry) {
+  public void appending(MemberObservation member, Entry entry) {
     if (entry.kind() != EntryKind.CONFIGURATION) {
       return;
     }

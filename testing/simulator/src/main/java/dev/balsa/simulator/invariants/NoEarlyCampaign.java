@@ -25,12 +25,12 @@ final class NoEarlyCampaign implements Property {
   }
 
   @Override
-  public void beginning(Member member) {
+  public void beginning(MemberObservation member) {
     heard.clear(member);
   }
 
   @Override
-  public void hearing(Member member, Message message, long nowNanos) {
+  public void hearing(MemberObservation member, Message message, long nowNanos) {
     reachedTerm = Math.max(reachedTerm, member.term);
     if (!(message instanceof Message.PreVote)) {
       reachedTerm = Math.max(reachedTerm, message.term());
@@ -40,14 +40,14 @@ final class NoEarlyCampaign implements Property {
     }
   }
 
-  private void note(Member member, long nowNanos) {
+  private void note(MemberObservation member, long nowNanos) {
     Heard now = heard.of(member);
     now.ever = true;
     now.nanos = nowNanos;
   }
 
   @Override
-  public void turned(Member member, long nowNanos, List<Effect> effects) {
+  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
     reachedTerm = 0;
     for (int i = 0; i < effects.size(); i++) {
       switch (effects.get(i)) {
@@ -72,7 +72,7 @@ final class NoEarlyCampaign implements Property {
     }
   }
 
-  private void granted(Member member, Message message, long nowNanos) {
+  private void granted(MemberObservation member, Message message, long nowNanos) {
     if (message instanceof Message.RequestVoteResponse response && response.granted()) {
       note(member, nowNanos);
     }

@@ -12,8 +12,8 @@ import java.util.Map;
 /** The observed state of the whole cluster. */
 public final class ObservedCluster {
   private final Configuration initialConfiguration;
-  private final List<Member> members = new ArrayList<>();
-  private final Map<Long, Member> successors = new HashMap<>();
+  private final List<MemberObservation> members = new ArrayList<>();
+  private final Map<Long, MemberObservation> successors = new HashMap<>();
 
   /** The entries that any member has reported as committed. */
   final ObservedLog committed = new ObservedLog();
@@ -32,23 +32,23 @@ public final class ObservedCluster {
   ObservedCluster(Configuration began, int machines) {
     this.initialConfiguration = began;
     for (long id = 1; id <= machines; id++) {
-      members.add(new Member(id));
+      members.add(new MemberObservation(id));
     }
   }
 
   /** Returns all current, former and potential members in ID order, followed by replacements. */
-  public List<Member> members() {
+  public List<MemberObservation> members() {
     return members;
   }
 
-  public Member member(long id) {
+  public MemberObservation member(long id) {
     return MemberId.isSuccessor(id) ? successor(id) : members.get((int) id - 1);
   }
 
-  private Member successor(long id) {
-    Member known = successors.get(id);
+  private MemberObservation successor(long id) {
+    MemberObservation known = successors.get(id);
     if (known == null) {
-      known = new Member(id);
+      known = new MemberObservation(id);
       successors.put(id, known);
       members.add(known);
     }
@@ -86,7 +86,7 @@ public final class ObservedCluster {
   }
 
   /** Returns the level in a member's log just before an entry, committed or not. */
-  int levelBefore(Member member, Entry entry) {
+  int levelBefore(MemberObservation member, Entry entry) {
     return member
         .log
         .configurationAt(entry.index() - 1, initialConfiguration)
@@ -101,7 +101,7 @@ public final class ObservedCluster {
   }
 
   /** Returns a member's active configuration (§6). */
-  Configuration activeConfiguration(Member member) {
+  Configuration activeConfiguration(MemberObservation member) {
     return member.log.configuration(initialConfiguration).configuration();
   }
 
@@ -109,7 +109,7 @@ public final class ObservedCluster {
   public List<Configuration> ahead() {
     List<Configuration> all = new ArrayList<>(List.of(configuration()));
     long index = configurationIndex();
-    for (Member member : members) {
+    for (MemberObservation member : members) {
       for (ObservedLog log : List.of(member.log, member.durable)) {
         for (ConfigurationAt each : log.configurations()) {
           if (each.index() >= index) {
@@ -122,7 +122,7 @@ public final class ObservedCluster {
   }
 
   /** Returns the configurations that a member's leader may have used to commit an entry. */
-  List<Configuration> counting(Member member, long index) {
+  List<Configuration> counting(MemberObservation member, long index) {
     List<Configuration> all = new ArrayList<>();
     all.add(member.log.configurationAt(index, initialConfiguration).configuration());
     for (ConfigurationAt each : member.log.configurations()) {
@@ -138,7 +138,7 @@ public final class ObservedCluster {
    * directory would become leader before it could receive later entries.
    */
   public boolean decidesAlone(long id) {
-    Member member = member(id);
+    MemberObservation member = member(id);
     List<Configuration> all = counting(member, member.durable.lastIndex());
     all.add(member.durable.configuration(initialConfiguration).configuration());
     return all.stream().anyMatch(each -> each.isQuorum(voter -> voter == id));
@@ -149,7 +149,7 @@ public final class ObservedCluster {
    * cases the member may have acknowledged it.
    */
   boolean isDurableOn(long id, long index, long term) {
-    Member member = member(id);
+    MemberObservation member = member(id);
     return member.keeps(index, term) || member.heldOnce.holds(index, term);
   }
 

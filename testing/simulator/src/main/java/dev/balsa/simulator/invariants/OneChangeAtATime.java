@@ -19,7 +19,7 @@ final class OneChangeAtATime implements Property {
   }
 
   @Override
-  public void appending(Member member, Entry entry) {
+  public void appending(MemberObservation member, Entry entry) {
     if (entry.kind() != EntryKind.CONFIGURATION || !member.leadsIn(entry.term())) {
       return;
     }
@@ -48,7 +48,7 @@ final class OneChangeAtATime implements Property {
   }
 
   /** The leader may have committed the entry without reporting it yet. */
-  private boolean isCommitted(Member member, long index) {
+  private boolean isCommitted(MemberObservation member, long index) {
     long term = member.log.termAt(index);
     return cluster.committed.holds(index, term)
         || cluster.counting(member, index).stream()

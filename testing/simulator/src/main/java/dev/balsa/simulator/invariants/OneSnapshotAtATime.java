@@ -29,12 +29,13 @@ final class OneSnapshotAtATime implements Property {
       new PerMember<>(() -> new PerMember<>(Follower::new));
 
   @Override
-  public void changed(Member member) {
+  public void changed(MemberObservation member) {
     leaders.clear(member);
   }
 
   @Override
-  public void responded(Member member, Message.AppendEntriesResponse response, long nowNanos) {
+  public void responded(
+      MemberObservation member, Message.AppendEntriesResponse response, long nowNanos) {
     if (response.success()) {
       Follower follower = leaders.of(member).of(response.from());
       follower.acknowledged = Math.max(follower.acknowledged, response.matchIndex());
@@ -45,12 +46,12 @@ final class OneSnapshotAtATime implements Property {
   }
 
   @Override
-  public void snapshotSent(Member member, Event.SnapshotSent sent) {
+  public void snapshotSent(MemberObservation member, Event.SnapshotSent sent) {
     leaders.of(member).of(sent.to()).sendingIndex = 0;
   }
 
   @Override
-  public void turned(Member member, long nowNanos, List<Effect> effects) {
+  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
     for (int i = 0; i < effects.size(); i++) {
       if (effects.get(i) instanceof Effect.SendSnapshot send) {
         check(member, send, leaders.of(member).of(send.to()));
@@ -61,7 +62,7 @@ final class OneSnapshotAtATime implements Property {
     }
   }
 
-  private static void check(Member member, Effect.SendSnapshot send, Follower follower) {
+  private static void check(MemberObservation member, Effect.SendSnapshot send, Follower follower) {
     if (follower.sendingIndex > 0) {
       throw new InvariantViolation(
           NAME,
@@ -88,7 +89,8 @@ final class OneSnapshotAtATime implements Property {
   }
 
   /** A leader probes below the match index only if it has compacted the next entry. */
-  private static void asked(Member member, Message.AppendEntries request, Follower follower) {
+  private static void asked(
+      MemberObservation member, Message.AppendEntries request, Follower follower) {
     if (request.prevLogIndex() >= request.matchIndex() || follower.sendingIndex > 0) {
       follower.waitedRounds = 0;
     } else if (request.round() != follower.askedRound

@@ -16,7 +16,7 @@ final class OnlyVotersCampaign implements Property {
   }
 
   @Override
-  public void changed(Member member) {
+  public void changed(MemberObservation member) {
     if (member.role == RoleName.FOLLOWER) {
       return;
     }

@@ -19,7 +19,7 @@ final class PerMember<T> {
     this.first = first;
   }
 
-  T of(Member member) {
+  T of(MemberObservation member) {
     return of(member.id);
   }
 
@@ -48,7 +48,7 @@ final class PerMember<T> {
   }
 
   /** Resets a member's value to the initial one. */
-  void clear(Member member) {
+  void clear(MemberObservation member) {
     of(member);
     set(member.id, first.get());
   }

@@ -17,7 +17,7 @@ final class RaiseIsSupported implements Property {
   }
 
   @Override
-  public void appending(Member leader, Entry entry) {
+  public void appending(MemberObservation leader, Entry entry) {
     if (entry.kind() != EntryKind.CONFIGURATION || !leader.leadsIn(entry.term())) {
       return;
     }

@@ -36,17 +36,17 @@ final class ReadsAreConfirmed implements Property {
   }
 
   @Override
-  public void beginning(Member member) {
+  public void beginning(MemberObservation member) {
     leaders.clear(member);
   }
 
   @Override
-  public void changed(Member member) {
+  public void changed(MemberObservation member) {
     leaders.clear(member);
   }
 
   @Override
-  public void asking(Member member, Event request) {
+  public void asking(MemberObservation member, Event request) {
     if (request instanceof Event.Read read) {
       Leadership leader = leaders.of(member);
       leader.asked.put(read.id(), new Asked(read, leader.sentRound));
@@ -54,12 +54,13 @@ final class ReadsAreConfirmed implements Property {
   }
 
   @Override
-  public void responded(Member member, Message.AppendEntriesResponse response, long nowNanos) {
+  public void responded(
+      MemberObservation member, Message.AppendEntriesResponse response, long nowNanos) {
     leaders.of(member).echoedRounds.merge(response.from(), response.round(), Math::max);
   }
 
   @Override
-  public void turned(Member member, long nowNanos, List<Effect> effects) {
+  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
     Leadership leader = leaders.of(member);
     for (int i = 0; i < effects.size(); i++) {
       switch (effects.get(i)) {
@@ -78,7 +79,7 @@ final class ReadsAreConfirmed implements Property {
     }
   }
 
-  private void check(Member member, Leadership leader, long id) {
+  private void check(MemberObservation member, Leadership leader, long id) {
     Asked asked = leader.asked.remove(id);
     if (asked == null) {
       return;

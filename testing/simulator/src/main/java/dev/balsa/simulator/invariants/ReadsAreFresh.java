@@ -28,7 +28,7 @@ final class ReadsAreFresh implements Property {
   }
 
   @Override
-  public void asking(Member member, Event request) {
+  public void asking(MemberObservation member, Event request) {
     if (request instanceof Event.Read read) {
       committedWhenAsked.put(
           read.id(),
@@ -39,14 +39,14 @@ final class ReadsAreFresh implements Property {
   }
 
   @Override
-  public void committing(Member member, long index, boolean isNews) {
+  public void committing(MemberObservation member, long index, boolean isNews) {
     if (isNews) {
       committedInTerm.put(member.term, index);
     }
   }
 
   @Override
-  public void turned(Member member, long nowNanos, List<Effect> effects) {
+  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
     for (int i = 0; i < effects.size(); i++) {
       if (effects.get(i) instanceof Effect.ReadReady ready) {
         Long committed = committedWhenAsked.remove(ready.id());

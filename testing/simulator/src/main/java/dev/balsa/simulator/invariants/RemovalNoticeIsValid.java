@@ -10,7 +10,7 @@ import java.util.List;
  * configuration, and is never added again, because it then stops permanently.
  */
 final class RemovalNoticeIsValid implements Property {
-  private record Told(Member member, long index) {}
+  private record Told(MemberObservation member, long index) {}
 
   private final ObservedCluster cluster;
   private final List<Told> told = new ArrayList<>();
@@ -21,7 +21,7 @@ final class RemovalNoticeIsValid implements Property {
   }
 
   @Override
-  public void turned(Member member, long nowNanos, List<Effect> effects) {
+  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
     for (int i = 0; i < effects.size(); i++) {
       if (effects.get(i) instanceof Effect.Removed removed) {
         told.add(new Told(member, removed.index()));

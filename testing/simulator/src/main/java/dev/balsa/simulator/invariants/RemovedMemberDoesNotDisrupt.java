@@ -26,7 +26,7 @@ final class RemovedMemberDoesNotDisrupt implements Property {
   }
 
   @Override
-  public void sending(Member member, Message message) {
+  public void sending(MemberObservation member, Message message) {
     if (message instanceof Message.PreVoteResponse response
         && response.granted()
         && !isRemoved(cluster.member(response.to()))) {
@@ -38,14 +38,14 @@ final class RemovedMemberDoesNotDisrupt implements Property {
   }
 
   @Override
-  public void hearing(Member member, Message message, long nowNanos) {
+  public void hearing(MemberObservation member, Message message, long nowNanos) {
     if (message instanceof Message.TimeoutNow) {
       wantedInTerm.of(member).add(message.term());
     }
   }
 
   @Override
-  public void changed(Member member) {
+  public void changed(MemberObservation member) {
     if (member.role != RoleName.CANDIDATE
         || !isRemoved(member)
         || wantedInTerm.of(member).contains(member.term - 1)) {
@@ -61,7 +61,7 @@ final class RemovedMemberDoesNotDisrupt implements Property {
   }
 
   /** Returns whether the member's removal is committed but missing from its own log. */
-  private boolean isRemoved(Member member) {
+  private boolean isRemoved(MemberObservation member) {
     ConfigurationAt removal = null;
     for (ConfigurationAt each : cluster.committed.configurations()) {
       if (each.configuration().isMember(member.id)) {

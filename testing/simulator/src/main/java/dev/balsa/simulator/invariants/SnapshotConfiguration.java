@@ -15,7 +15,7 @@ final class SnapshotConfiguration implements Property {
   }
 
   @Override
-  public void keeping(Member member, SnapshotMeta meta) {
+  public void keeping(MemberObservation member, SnapshotMeta meta) {
     Configuration right =
         cluster
             .committed

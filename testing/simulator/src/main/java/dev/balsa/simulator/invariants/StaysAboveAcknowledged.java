@@ -23,12 +23,13 @@ final class StaysAboveAcknowledged implements Property {
       new PerMember<>(() -> new PerMember<>(Acknowledged::new));
 
   @Override
-  public void changed(Member member) {
+  public void changed(MemberObservation member) {
     leaders.clear(member);
   }
 
   @Override
-  public void responded(Member member, Message.AppendEntriesResponse response, long nowNanos) {
+  public void responded(
+      MemberObservation member, Message.AppendEntriesResponse response, long nowNanos) {
     if (response.success()) {
       Acknowledged follower = leaders.of(member).of(response.from());
       follower.heardIndex = Math.max(follower.heardIndex, response.matchIndex());
@@ -36,7 +37,7 @@ final class StaysAboveAcknowledged implements Property {
   }
 
   @Override
-  public void turned(Member member, long nowNanos, List<Effect> effects) {
+  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
     if (member.role != RoleName.LEADER) {
       return;
     }
@@ -50,7 +51,7 @@ final class StaysAboveAcknowledged implements Property {
   }
 
   private static void check(
-      Member member, Message.AppendEntries request, Acknowledged acknowledged) {
+      MemberObservation member, Message.AppendEntries request, Acknowledged acknowledged) {
     // A member that is waiting for a snapshot receives only heartbeats without a position.
     boolean asksNothing = request.prevLogIndex() == 0 && request.entries().isEmpty();
     if (!asksNothing && request.prevLogIndex() < acknowledged.index) {

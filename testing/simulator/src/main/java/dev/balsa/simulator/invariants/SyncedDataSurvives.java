@@ -19,7 +19,8 @@ final class SyncedDataSurvives implements Property {
   }
 
   @Override
-  public void starting(Member member, HardState state, ObservedLog found, LogId snapshot) {
+  public void starting(
+      MemberObservation member, HardState state, ObservedLog found, LogId snapshot) {
     // A corrupt snapshot is deleted if the log still has all its entries; otherwise startup fails.
     if (snapshot.index() < member.snapshotIndex && !member.corrupted) {
       throw new InvariantViolation(

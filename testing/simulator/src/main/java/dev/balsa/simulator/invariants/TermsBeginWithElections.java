@@ -11,7 +11,7 @@ final class TermsBeginWithElections implements Property {
   private long highestTerm;
 
   @Override
-  public void changed(Member member) {
+  public void changed(MemberObservation member) {
     if (member.role == RoleName.CANDIDATE) {
       highestTerm = Math.max(highestTerm, member.term);
     } else if (member.term > highestTerm) {

@@ -22,12 +22,12 @@ final class TransferIsBounded implements Property {
   }
 
   @Override
-  public void beginning(Member member) {
+  public void beginning(MemberObservation member) {
     transfers.clear(member);
   }
 
   @Override
-  public void turned(Member member, long nowNanos, List<Effect> effects) {
+  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
     Transfer transfer = transfers.of(member);
     boolean wasUnderWay = transfer.underWay;
     for (int i = 0; i < effects.size(); i++) {

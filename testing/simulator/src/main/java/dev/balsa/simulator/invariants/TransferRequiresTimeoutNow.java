@@ -13,19 +13,19 @@ final class TransferRequiresTimeoutNow implements Property {
   private final PerMember<Set<Long>> told = new PerMember<>(HashSet::new);
 
   @Override
-  public void beginning(Member member) {
+  public void beginning(MemberObservation member) {
     told.clear(member);
   }
 
   @Override
-  public void hearing(Member member, Message message, long nowNanos) {
+  public void hearing(MemberObservation member, Message message, long nowNanos) {
     if (message instanceof Message.TimeoutNow) {
       told.of(member).add(message.term());
     }
   }
 
   @Override
-  public void sending(Member member, Message message) {
+  public void sending(MemberObservation member, Message message) {
     if (message instanceof Message.RequestVote request
         && request.byTransfer()
         && !told.of(member).contains(request.term() - 1)) {

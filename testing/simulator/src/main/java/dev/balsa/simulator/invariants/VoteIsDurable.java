@@ -6,7 +6,7 @@ import dev.balsa.core.Message;
 final class VoteIsDurable implements Property {
 
   @Override
-  public void sending(Member member, Message message) {
+  public void sending(MemberObservation member, Message message) {
     if (message instanceof Message.RequestVoteResponse response && response.granted()) {
       check(member, response.term(), response.to());
     } else if (message instanceof Message.RequestVote request) {
@@ -14,7 +14,7 @@ final class VoteIsDurable implements Property {
     }
   }
 
-  private static void check(Member member, long term, long candidate) {
+  private static void check(MemberObservation member, long term, long candidate) {
     long durableTerm = member.durableState.term();
     boolean durable =
         durableTerm > term || (durableTerm == term && member.durableState.votedFor() == candidate);

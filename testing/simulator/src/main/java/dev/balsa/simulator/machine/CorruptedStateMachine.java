@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class CorruptedStateMachine implements StateMachine {
   private final StateMachine machine;
   private final StateCorruption corruption;
-  private final Machine member;
+  private final SimMachine member;
   private long corruptedIndex;
 
-  CorruptedStateMachine(StateMachine machine, StateCorruption corruption, Machine member) {
+  CorruptedStateMachine(StateMachine machine, StateCorruption corruption, SimMachine member) {
     this.machine = machine;
     this.corruption = corruption;
     this.member = member;

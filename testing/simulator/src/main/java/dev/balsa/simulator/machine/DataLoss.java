@@ -14,10 +14,10 @@ public final class DataLoss {
    * decisions are made by the Admission on each side (see Handshakes), not by this class.
    */
   private final World world;
-  private final Machine machine;
+  private final SimMachine machine;
   private final SimDataDirectory directory;
 
-  DataLoss(World world, Machine machine, SimDataDirectory directory) {
+  DataLoss(World world, SimMachine machine, SimDataDirectory directory) {
     this.world = world;
     this.machine = machine;
     this.directory = directory;

@@ -80,7 +80,8 @@ public final class Digest {
         mix(rejected.id());
         mix(rejected.reason().name().hashCode());
       }
-      case Effect.Transferred over -> mix(over.outcome().name().hashCode() * 31L + over.leader());
+      case Effect.Transferred transferred ->
+          mix(transferred.outcome().name().hashCode() * 31L + transferred.leader());
       case Effect.RoleChanged changed -> {
         mix(8);
         mix(changed.role().name().hashCode());

@@ -22,7 +22,7 @@ final class FailureCheck {
    */
   static boolean isPermanent(World world, Incarnation process, Throwable cause) {
     Throwable root = rootOf(cause);
-    Machine machine = process.machine();
+    SimMachine machine = process.machine();
     if (root instanceof InjectedException) {
       world.mark(SimMarks.DISK_FAILED);
     } else if (root instanceof RemovedException) {

@@ -38,13 +38,13 @@ final class LevelCheck implements RecordedLevel {
   private static final String STORE = "balsakv";
 
   private final World world;
-  private final Machine machine;
+  private final SimMachine machine;
   private final StateMachine commands;
   private final ObservedCluster cluster;
   private final boolean mixed;
   private long snapshotIndex;
 
-  LevelCheck(World world, Machine machine, StateMachine commands) {
+  LevelCheck(World world, SimMachine machine, StateMachine commands) {
     this.world = world;
     this.machine = machine;
     this.commands = commands;

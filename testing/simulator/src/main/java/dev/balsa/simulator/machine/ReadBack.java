@@ -20,8 +20,8 @@ final class ReadBack {
               "entries are read as they were written",
               "member " + member + " reads a different entry at index " + index);
         }
-      } catch (IOException noticed) {
-        world.trace(member, "cannot read entry " + index + ": " + noticed.getMessage());
+      } catch (IOException e) {
+        world.trace(member, "cannot read entry " + index + ": " + e.getMessage());
       }
     }
   }

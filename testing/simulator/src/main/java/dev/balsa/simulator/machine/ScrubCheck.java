@@ -26,14 +26,14 @@ final class ScrubCheck {
   private static final int STEP_MAX = 4;
 
   private final World world;
-  private final Machine machine;
+  private final SimMachine machine;
   private @Nullable Incarnation struck;
   private String open = "";
   private long sinceNanos;
   private long livedNanos;
   private boolean due;
 
-  ScrubCheck(World world, Machine machine) {
+  ScrubCheck(World world, SimMachine machine) {
     this.world = world;
     this.machine = machine;
   }

@@ -187,7 +187,7 @@ public final class SimNetwork {
       world.mark(SimMarks.MESSAGE_LOST);
       return;
     }
-    Machine receiver = world.machine(link.to);
+    SimMachine receiver = world.machine(link.to);
     if (receiver.member() != to) {
       return;
     }

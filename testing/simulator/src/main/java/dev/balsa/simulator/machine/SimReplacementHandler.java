@@ -65,7 +65,7 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
     replacement.replaceableMember(process.node().status(), joiner);
   }
 
-  private Machine machine() {
+  private SimMachine machine() {
     return process.machine();
   }
 

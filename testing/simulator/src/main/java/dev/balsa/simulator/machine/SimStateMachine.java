@@ -23,7 +23,7 @@ final class SimStateMachine {
   private final World world;
   private final BlockCache cache;
 
-  SimStateMachine(World world, Machine host, SeededRandom tableIds) {
+  SimStateMachine(World world, SimMachine host, SeededRandom tableIds) {
     this.world = world;
     this.tables = TablePlan.of(world.plan(), host.id());
     TableSettings settings =

@@ -73,8 +73,8 @@ public final class SimTransport implements Transport {
   }
 
   private void closeConnectionsToOldBuilds() {
-    Machine own = process.machine();
-    for (Machine other : world.machines()) {
+    SimMachine own = process.machine();
+    for (SimMachine other : world.machines()) {
       Build peer = process.equals(own.process()) ? build(other.member()) : null;
       if (peer != null && admission.checkBuild(other.member(), peer) != null) {
         world.network().reset(own.id(), other.id());

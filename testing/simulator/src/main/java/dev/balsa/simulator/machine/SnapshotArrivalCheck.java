@@ -8,7 +8,7 @@ final class SnapshotArrivalCheck {
   private SnapshotArrivalCheck() {}
 
   /** Checks that a received snapshot is intact. */
-  static void seen(World world, Machine machine, NodeEvent.SnapshotArrived arrival) {
+  static void seen(World world, SimMachine machine, NodeEvent.SnapshotArrived arrival) {
     if (!arrival.valid() && world.atlas().isGood(machine.member())) {
       throw new InvariantViolation(
           "a received snapshot is intact",

@@ -52,17 +52,17 @@ public final class StateCorruption {
   }
 
   /** Makes a member diverge on a command that another member has already applied. */
-  public void corrupt(Machine machine) {
+  public void corrupt(SimMachine machine) {
     due.add(machine.id());
   }
 
   /** Makes a member diverge on the next command. */
-  public void corruptNext(Machine machine) {
+  public void corruptNext(SimMachine machine) {
     dueAtOnce.add(machine.id());
   }
 
   /** Returns whether the member diverges on this entry; called once per entry. */
-  boolean strikes(Machine machine, Entry entry) {
+  boolean strikes(SimMachine machine, Entry entry) {
     boolean strikes =
         dueAtOnce.remove(machine.id())
             || (due.contains(machine.id())
@@ -125,13 +125,13 @@ public final class StateCorruption {
   }
 
   /** Stops injecting corruption, and writes until every corrupted member is detected. */
-  public void uncover(List<Machine> healed, Runnable write) {
+  public void uncover(List<SimMachine> healed, Runnable write) {
     due.clear();
     dueAtOnce.clear();
     long electionNanos = world.plan().electionNanos();
     long deadline = world.nowNanos() + FOUND_TIMEOUTS_MAX * electionNanos;
-    Map<Machine, Incarnation> diverged = new LinkedHashMap<>();
-    for (Machine machine : healed) {
+    Map<SimMachine, Incarnation> diverged = new LinkedHashMap<>();
+    for (SimMachine machine : healed) {
       Incarnation process = machine.process();
       if (process != null && process.corruptedIndex() > 0) {
         diverged.put(machine, process);
@@ -142,7 +142,7 @@ public final class StateCorruption {
         throw new InvariantViolation(
             "a divergent state is detected",
             "no divergence was detected among "
-                + diverged.keySet().stream().map(Machine::id).toList()
+                + diverged.keySet().stream().map(SimMachine::id).toList()
                 + " after "
                 + corruptions.subList(
                     Math.max(0, corruptions.size() - LISTED_MAX), corruptions.size())
@@ -154,7 +154,7 @@ public final class StateCorruption {
       }
       world.runUntil(world.nowNanos() + electionNanos / 2);
     }
-    while (!diverged.isEmpty() && !healed.stream().allMatch(Machine::isUp)) {
+    while (!diverged.isEmpty() && !healed.stream().allMatch(SimMachine::isUp)) {
       if (world.nowNanos() >= deadline + FOUND_TIMEOUTS_MAX * electionNanos) {
         throw new InvariantViolation("a divergent member restarts", "timed out");
       }
@@ -163,7 +163,7 @@ public final class StateCorruption {
   }
 
   /** Returns whether the process has stopped or, if no majority is correct, has been reported. */
-  private boolean isUncovered(Incarnation process, List<Machine> healed) {
+  private boolean isUncovered(Incarnation process, List<SimMachine> healed) {
     if (process.machine().process() != process || process.corruptedIndex() == 0) {
       return true;
     }
@@ -173,7 +173,7 @@ public final class StateCorruption {
   }
 
   /** Returns whether a running member has reported that the states of the two machines differ. */
-  private boolean wasReported(Machine one, Machine other) {
+  private boolean wasReported(SimMachine one, SimMachine other) {
     return one == other
         || said.stream()
             .anyMatch(saying -> {
@@ -187,7 +187,7 @@ public final class StateCorruption {
     return process.machine().process() == process;
   }
 
-  private static boolean isRight(Machine machine) {
+  private static boolean isRight(SimMachine machine) {
     Incarnation process = machine.process();
     return process != null && process.corruptedIndex() == 0;
   }

@@ -42,7 +42,7 @@ public final class StateFileCheck {
   private static final int CLEANING_COMPARED_ONE_IN = 3;
 
   private final World world;
-  private final Machine machine;
+  private final SimMachine machine;
   private final SeededRandom random;
 
   /** The files of the latest list that the disk has received. */
@@ -55,7 +55,7 @@ public final class StateFileCheck {
   private boolean comparisonDue;
   private boolean compared = true;
 
-  StateFileCheck(World world, Machine machine, SeededRandom random) {
+  StateFileCheck(World world, SimMachine machine, SeededRandom random) {
     this.world = world;
     this.machine = machine;
     this.random = random;

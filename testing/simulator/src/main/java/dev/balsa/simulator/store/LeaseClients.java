@@ -13,7 +13,7 @@ import dev.balsa.kv.responses.Response;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimClock;
 import dev.balsa.simulator.invariants.InvariantViolation;
-import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.marks.SimMarks;
 import java.util.HashMap;
@@ -103,7 +103,7 @@ final class LeaseClients {
   }
 
   private long fastestRate() {
-    return world.machines().stream().mapToLong(Machine::clockRateMax).max().orElseThrow();
+    return world.machines().stream().mapToLong(SimMachine::clockRateMax).max().orElseThrow();
   }
 
   private void expired(Lease lease) {

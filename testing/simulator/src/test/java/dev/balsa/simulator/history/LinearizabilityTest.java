@@ -18,14 +18,14 @@ class LinearizabilityTest {
     for (int seed = 0; seed < SEEDS; seed++) {
       assertThat(verdict(history(seed)))
           .as("seed %d", seed)
-          .isInstanceOf(Verdict.Linearizable.class);
+          .isInstanceOf(LinearizabilityResult.Linearizable.class);
     }
   }
 
   @Test
   void passesTenThousandOperationsOfTwentyClients() {
     assertThat(verdict(Histories.linearizable(1, 20, 10, 10_000)))
-        .isInstanceOf(Verdict.Linearizable.class);
+        .isInstanceOf(LinearizabilityResult.Linearizable.class);
   }
 
   /** A read returns a value that was overwritten before the read started. */
@@ -88,9 +88,9 @@ class LinearizabilityTest {
     seen.add(new Operation<>(0, "k", 1, Operation.NEVER, new Action.Write("w")));
     seen.add(new Operation<>(1, "k", 2, 3, new Action.Read(Register.ABSENT)));
     seen.add(new Operation<>(1, "k", 4, 5, new Action.Read("w")));
-    assertThat(verdict(seen)).isInstanceOf(Verdict.Linearizable.class);
+    assertThat(verdict(seen)).isInstanceOf(LinearizabilityResult.Linearizable.class);
     seen.add(new Operation<>(1, "k", 6, 7, new Action.Read(Register.ABSENT)));
-    assertThat(verdict(seen)).isInstanceOf(Verdict.NotLinearizable.class);
+    assertThat(verdict(seen)).isInstanceOf(LinearizabilityResult.NotLinearizable.class);
   }
 
   @Test
@@ -98,13 +98,14 @@ class LinearizabilityTest {
     List<Operation<Action>> history = new ArrayList<>();
     history.add(new Operation<>(0, "k", 1, 2, new Action.Write("a")));
     history.add(new Operation<>(0, "k", 3, 4, new Action.Read("b")));
-    assertThat(verdict(history)).isEqualTo(new Verdict.NotLinearizable("k", List.of(0), 1));
+    assertThat(verdict(history))
+        .isEqualTo(new LinearizabilityResult.NotLinearizable("k", List.of(0), 1));
   }
 
   @Test
   void stopsAtStepLimit() {
     assertThat(new Linearizability(10).check(Register.EMPTY, history(1)))
-        .isInstanceOf(Verdict.OutOfSteps.class);
+        .isInstanceOf(LinearizabilityResult.OutOfSteps.class);
     assertThatThrownBy(() -> new Linearizability(0)).hasMessageContaining("stepsMax is 0");
   }
 
@@ -128,10 +129,11 @@ class LinearizabilityTest {
     assertThat(verdict(history))
         .as("seed %d", seed)
         .isInstanceOfSatisfying(
-            Verdict.NotLinearizable.class, found -> assertThat(found.key()).isEqualTo("k0"));
+            LinearizabilityResult.NotLinearizable.class,
+            found -> assertThat(found.key()).isEqualTo("k0"));
   }
 
-  private Verdict verdict(List<Operation<Action>> history) {
+  private LinearizabilityResult verdict(List<Operation<Action>> history) {
     return checker.check(Register.EMPTY, history);
   }
 }

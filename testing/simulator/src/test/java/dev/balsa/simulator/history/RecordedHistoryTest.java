@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RecordedHistoryTest {
-  private static Verdict verdict(String... events) {
+  private static LinearizabilityResult verdict(String... events) {
     List<String> lines =
         List.of(events).stream().map(event -> "INFO  jepsen.util - " + event).toList();
     RecordedHistory history = RecordedHistory.parse(lines);
@@ -21,13 +21,13 @@ class RecordedHistoryTest {
                 "0\t:ok\t:cas\t[nil 3]",
                 "0\t:invoke\t:read\tnil",
                 "0\t:ok\t:read\t3"))
-        .isInstanceOf(Verdict.Linearizable.class);
+        .isInstanceOf(LinearizabilityResult.Linearizable.class);
     assertThat(
             verdict(
                 "0\t:invoke\t:write\t1",
                 "0\t:ok\t:write\t1",
                 "0\t:invoke\t:cas\t[nil 3]",
                 "0\t:ok\t:cas\t[nil 3]"))
-        .isInstanceOf(Verdict.NotLinearizable.class);
+        .isInstanceOf(LinearizabilityResult.NotLinearizable.class);
   }
 }

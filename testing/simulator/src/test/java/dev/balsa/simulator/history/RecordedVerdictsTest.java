@@ -44,13 +44,13 @@ class RecordedVerdictsTest {
   private static void assertVerdict(Path file, String expected) throws IOException {
     List<String> lines = Files.readAllLines(file);
     RecordedHistory history = RecordedHistory.parse(lines);
-    Verdict verdict =
+    LinearizabilityResult verdict =
         new Linearizability(Linearizability.STEPS_MAX).check(history.model(), history.operations());
     String word =
         switch (verdict) {
-          case Verdict.Linearizable ignored -> "linearizable";
-          case Verdict.NotLinearizable ignored -> "not-linearizable";
-          case Verdict.OutOfSteps out -> "out of steps after " + out.steps();
+          case LinearizabilityResult.Linearizable ignored -> "linearizable";
+          case LinearizabilityResult.NotLinearizable ignored -> "not-linearizable";
+          case LinearizabilityResult.OutOfSteps out -> "out of steps after " + out.steps();
         };
     assertThat(word).isEqualTo(expected);
   }

@@ -26,7 +26,7 @@ class CommitsAreAnnouncedTest {
 
   private final ObservedCluster cluster = new ObservedCluster(MEMBERS, 2);
   private final CommitsAreAnnounced rule = new CommitsAreAnnounced(cluster, 100 * MILLI);
-  private final Member leader = cluster.member(1);
+  private final MemberObservation leader = cluster.member(1);
 
   @BeforeEach
   void lead() {

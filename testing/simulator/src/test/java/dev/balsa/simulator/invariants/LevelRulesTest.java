@@ -23,7 +23,7 @@ class LevelRulesTest {
       new Configuration(List.of(1L, 2L), List.of(), List.of(3L), List.of(), List.of());
 
   private final ObservedCluster cluster = new ObservedCluster(MEMBERS, 3);
-  private final Member member = cluster.member(1);
+  private final MemberObservation member = cluster.member(1);
 
   private static void breaks(String property, ThrowingCallable what) {
     assertThatThrownBy(what)

@@ -28,7 +28,7 @@ final class MutantsOfLevels {
           usual(
               "CL3",
               "command above the cluster level accepted",
-              NODE + "requests/RequestIntake.java",
+              NODE + "driver/RequestIntake.java",
               "if (level > inForce) {",
               "if (level > settings.build().highestLevel()) {"));
 }

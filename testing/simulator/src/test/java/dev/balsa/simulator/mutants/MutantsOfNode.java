@@ -38,7 +38,7 @@ final class MutantsOfNode {
           usual(
               "R12",
               "first applied write of a batch completes all of them",
-              NODE + "requests/PendingProposals.java",
+              NODE + "driver/PendingProposals.java",
               """
               int at = (int) (index & (ring.length() - 1));
                     proposal.appended(\
@@ -50,7 +50,7 @@ final class MutantsOfNode {
           usual(
               "R13",
               "no response to a command lost with its leader",
-              NODE + "requests/OpenRequests.java",
+              NODE + "driver/OpenRequests.java",
               """
               if (!requests.isEmpty()) {
                     toApplier\
@@ -83,7 +83,7 @@ final class MutantsOfNode {
           usual(
               "N2",
               "commands waiting for a write have no deadline",
-              NODE + "requests/OpenRequests.java",
+              NODE + "driver/OpenRequests.java",
               "if (nowNanos >= expiryNanos) {",
               "if (nowNanos >= expiryNanos && !writeInFlight) {"));
 }

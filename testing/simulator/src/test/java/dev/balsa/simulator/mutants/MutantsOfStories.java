@@ -52,7 +52,7 @@ public final class MutantsOfStories {
           usual(
               "Y8",
               "leader ignores the builds of learners when it raises the level",
-              "engine/node/src/main/java/dev/balsa/node/requests/OpenUpgrades.java",
+              "engine/node/src/main/java/dev/balsa/node/driver/OpenUpgrades.java",
               "List<Long> members = configuration.members();",
               "List<Long> members = configuration.voters();"),
           usual(

@@ -118,13 +118,13 @@ public final class CrashPoints {
   }
 
   private void complete(MemoryVolume volume) throws IOException {
-    MemoryVolume inspected = volume.copy();
-    Result result = inspection.of(inspected.root());
+    MemoryVolume memoryVolume = volume.copy();
+    Result result = inspection.of(memoryVolume.root());
     if (result == Result.ABSENT) {
       command.run(volume.root());
       requireDurable(volume);
     } else if (result == Result.IN_USE) {
-      requireDurable(inspected);
+      requireDurable(memoryVolume);
     }
   }
 

@@ -1,0 +1,120 @@
+package dev.balsa.bench.library;
+
+import dev.balsa.bench.framework.MapStateMachine;
+import dev.balsa.bench.framework.MemberConfig;
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Configuration;
+import dev.balsa.core.RoleName;
+import dev.balsa.core.Settings;
+import dev.balsa.log.LogSettings;
+import dev.balsa.log.directory.Bootstrap;
+import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.net.NetLimits;
+import dev.balsa.net.NetSettings;
+import dev.balsa.net.PeerConnectionStatus;
+import dev.balsa.net.Security;
+import dev.balsa.net.tcp.TcpTransport;
+import dev.balsa.node.NodeSettings;
+import dev.balsa.node.driver.RaftNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+
+/** A {@link RaftNode} with a real log and TCP connections. */
+record BalsaContestant(
+    DataDirectory directory, TcpTransport transport, RaftNode node, MapStateMachine machine)
+    implements LibraryMember {
+  private static final long CLUSTER_ID = 0xBE7CL;
+
+  /**
+   * Runs a {@link Contestant} for {@code bin/bench peers}.
+   *
+   * @param args the data directory, whether to take snapshots, and whether to use TLS
+   */
+  public static void main(String[] args) throws IOException {
+    Path directory = Path.of(args[0]);
+    boolean snapshots = Boolean.parseBoolean(args[1]);
+    TemporaryCertificates certificates =
+        Boolean.parseBoolean(args[2])
+            ? TemporaryCertificates.create(directory.resolve("certificates"))
+            : null;
+    Contestant.run(
+        directory,
+        config ->
+            start(
+                config,
+                certificates == null
+                    ? new Security.LoopbackOnly()
+                    : certificates.issue(config.id()),
+                new MapStateMachine(snapshots),
+                Contestant.TIMEOUT_MILLIS));
+  }
+
+  /** Starts a member with the default settings and without snapshots. */
+  static BalsaContestant start(MemberConfig config, Security security) throws IOException {
+    return start(config, security, new MapStateMachine(), 0);
+  }
+
+  /** Starts a member whose election and idle timeouts are at least the given time. */
+  private static BalsaContestant start(
+      MemberConfig config, Security security, MapStateMachine machine, int timeoutMillisMin)
+      throws IOException {
+    DataDirectory directory =
+        DataDirectory.open(
+            config.directory(), CLUSTER_ID, config.id(), Bootstrap.of(CLUSTER_ID, config.ids()));
+    TcpTransport transport =
+        TcpTransport.of(
+            NetSettings.of(
+                    directory.identity(),
+                    config.address(),
+                    config.addressesById(),
+                    security,
+                    TemporaryCertificates.CLUSTER)
+                .withLimits(netLimits(timeoutMillisMin)));
+    long seed = directory.identity().directoryId() + config.id();
+    NodeSettings settings = NodeSettings.of(config.id(), new Configuration(config.ids()), seed);
+    Settings consensus = settings.consensus();
+    int electionMillis = Math.max(timeoutMillisMin, consensus.electionTimeoutMillis());
+    settings =
+        settings.withConsensus(consensus.withTimes(electionMillis, consensus.heartbeatMillis()));
+    RaftNode node =
+        RaftNode.start(settings, directory.openLog(LogSettings.DEFAULT), transport, machine);
+    return new BalsaContestant(directory, transport, node, machine);
+  }
+
+  private static NetLimits netLimits(int idleMillisMin) {
+    NetLimits limits = NetLimits.DEFAULT;
+    NetLimits.Timeouts timeouts = limits.timeouts();
+    return new NetLimits(
+        limits.sizes(),
+        new NetLimits.Timeouts(
+            timeouts.overtakeMillis(),
+            timeouts.connectMillis(),
+            timeouts.handshakeMillis(),
+            timeouts.pingMillis(),
+            Math.max(idleMillisMin, timeouts.idleMillis()),
+            timeouts.closeMillis()),
+        limits.retries(),
+        limits.handshakes());
+  }
+
+  @Override
+  public boolean isLeader() {
+    return node.status().role() == RoleName.LEADER;
+  }
+
+  @Override
+  public CompletableFuture<?> propose(byte[] command) {
+    return node.propose(Bytes.wrap(command));
+  }
+
+  long messagesSent() {
+    return transport.status().values().stream().mapToLong(PeerConnectionStatus::framesOut).sum();
+  }
+
+  @Override
+  public void close() throws IOException {
+    node.close();
+    directory.close();
+  }
+}

@@ -1,0 +1,214 @@
+package dev.balsa.cli.client;
+
+import dev.balsa.Member;
+import dev.balsa.cli.output.Failure;
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.ClientSettings;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.lab.LabNodeArguments;
+import dev.balsa.lab.mirror.DirectorySettings;
+import dev.balsa.lab.mirror.Layout;
+import dev.balsa.server.ExitCode;
+import dev.balsa.server.migration.SourceCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Options that select the endpoints, timeout and credentials of a client command. */
+@SuppressWarnings("NullAway.Init")
+public final class EndpointOptions {
+  private static final String VARIABLE = "BALSA_ENDPOINTS";
+  private static final InetSocketAddress DEFAULT_SERVER =
+      new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 2379);
+  private static final Duration CONNECT_TIMEOUT = ClientSettings.DEFAULT.connectTimeout();
+
+  static final String NO_RESPONSE =
+      "No member responds. Start one with 'balsa etcd' or 'balsa node --node 1', or "
+          + "specify other addresses with --endpoints."
+          + Failure.TLS_ADVICE;
+
+  /** Held in a field, because a logger loses its level when it is garbage collected. */
+  private static final Logger CHANNEL_LOG = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
+
+  static {
+    // gRPC logs a stack trace for an unknown host, which the command reports itself.
+    CHANNEL_LOG.setLevel(Level.SEVERE);
+  }
+
+  @Option(
+      names = "--endpoints",
+      split = ",",
+      paramLabel = "HOST:PORT",
+      description =
+          "Client addresses or URLs, tried in order (default: BALSA_ENDPOINTS if set, the lab's "
+              + "nodes if any are running, or 127.0.0.1:2379).")
+  private List<String> named = List.of();
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      description = "Request timeout (default: ${DEFAULT-VALUE}).")
+  private double timeoutSeconds = 10;
+
+  @Mixin private ClientTlsArguments security = new ClientTlsArguments();
+
+  @Option(
+      names = "--user",
+      paramLabel = "NAME:PASSWORD",
+      defaultValue = "${env:BALSA_USER}",
+      description =
+          "User to authenticate as (default: BALSA_USER). Use the environment variable to "
+              + "keep the password out of the process list.")
+  private @Nullable String user;
+
+  /** Returns whether endpoints were specified on the command line. */
+  public boolean areSpecified() {
+    return !named.isEmpty();
+  }
+
+  /** Returns the addresses from the command line, the environment or the defaults. */
+  public List<InetSocketAddress> addresses() {
+    String variable = System.getenv(VARIABLE);
+    if (named.isEmpty() && variable == null) {
+      Path directory = LabNodeArguments.chosenDirectory(null);
+      Layout lab = DirectorySettings.read(directory).layout(directory);
+      List<InetSocketAddress> nodes = lab.nodes().stream().map(lab::client).toList();
+      return isListening(DEFAULT_SERVER) && nodes.stream().noneMatch(EndpointOptions::isListening)
+          ? List.of(DEFAULT_SERVER)
+          : nodes;
+    }
+    return addresses(named.isEmpty() ? List.of(variable.split(",", -1)) : named, security);
+  }
+
+  /**
+   * Parses addresses given as {@code HOST:PORT}, or as the URLs that etcd's tools use.
+   *
+   * @throws IllegalArgumentException if an address is invalid, or is an https URL and the client
+   *     would connect without TLS
+   */
+  public static List<InetSocketAddress> addresses(List<String> texts, ClientTlsArguments security) {
+    List<InetSocketAddress> addresses = new ArrayList<>();
+    for (String text : texts) {
+      if (text.strip().startsWith("https://") && !security.isEnabled()) {
+        throw new IllegalArgumentException("the endpoint " + text.strip() + " requires --cacert");
+      }
+      Member address = Member.of(1, text.strip().replaceFirst("^https?://([^/]+)/?$", "$1"));
+      addresses.add(new InetSocketAddress(address.host(), address.port()));
+    }
+    return addresses;
+  }
+
+  private static boolean isListening(InetSocketAddress address) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(address, (int) CONNECT_TIMEOUT.toMillis());
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns the endpoints as the source of a snapshot.
+   *
+   * @param progress receives a message for each failover
+   */
+  public SourceCluster source(Consumer<String> progress) {
+    String login = user == null || user.isEmpty() ? null : user;
+    return new SourceCluster(addresses(), security.tls(), login, timeout(), progress);
+  }
+
+  /** Returns a client for all endpoints, which is logged in if a user was specified. */
+  public EtcdClient client() {
+    return client(addresses());
+  }
+
+  /**
+   * Returns a client for one endpoint with a short timeout, so that unresponsive members are
+   * detected quickly.
+   */
+  public EtcdClient shortTimeoutClient(InetSocketAddress address) {
+    return new EtcdClient(address, settings(Duration.ofSeconds(2)));
+  }
+
+  EtcdClient client(List<InetSocketAddress> addresses) {
+    if (user != null && !user.isEmpty() && !user.contains(":")) {
+      throw new IllegalArgumentException(
+          "invalid --user: missing password; expected NAME:PASSWORD");
+    }
+    EtcdClient client = new EtcdClient(addresses, settings(timeout()));
+    if (user != null && !user.isEmpty()) {
+      String[] parts = user.split(":", 2);
+      try {
+        client.login(parts[0], parts[1]);
+      } catch (ClientException failed) {
+        client.close();
+        throw failed;
+      }
+    }
+    return client;
+  }
+
+  private ClientSettings settings(Duration timeout) {
+    // An unreachable endpoint must leave time for the others.
+    return ClientSettings.DEFAULT
+        .withConnectTimeout(Collections.max(List.of(timeout.dividedBy(10), CONNECT_TIMEOUT)))
+        .withRequestTimeout(timeout)
+        .withTls(security.tls())
+        .withExtensions();
+  }
+
+  Duration timeout() {
+    if (!(timeoutSeconds >= 0.001 && timeoutSeconds <= 3600)) {
+      throw new IllegalArgumentException(
+          "--timeout is " + timeoutSeconds + "; it must be from 0.001 to 3600 seconds");
+    }
+    return Duration.ofMillis(Math.round(timeoutSeconds * 1000));
+  }
+
+  /**
+   * Fails if the endpoints belong to different clusters, because a client that uses all of them
+   * would write to each cluster.
+   *
+   * @param clusters the cluster ID of each endpoint, as 16 hexadecimal digits
+   */
+  public static void rejectDifferentClusters(Map<String, String> clusters) {
+    Map<String, List<String>> endpoints = new LinkedHashMap<>();
+    clusters.forEach((endpoint, cluster) -> {
+      // A member that is waiting to join a cluster has no cluster ID yet.
+      if (!cluster.matches("0*")) {
+        endpoints.computeIfAbsent(cluster, _ -> new ArrayList<>()).add(endpoint);
+      }
+    });
+    if (endpoints.size() > 1) {
+      throw new Failure(
+          ExitCode.FAILED,
+          "The endpoints belong to different clusters: "
+              + endpoints.entrySet().stream()
+                  .map(each -> String.join(", ", each.getValue()) + " in cluster " + each.getKey())
+                  .collect(Collectors.joining("; "))
+              + ". List only the members of one cluster in --endpoints.");
+    }
+  }
+
+  /** Formats an address as {@code HOST:PORT}. */
+  public static String text(InetSocketAddress address) {
+    String host = address.getHostString();
+    return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
+  }
+}

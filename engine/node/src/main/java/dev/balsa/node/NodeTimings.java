@@ -1,0 +1,14 @@
+package dev.balsa.node;
+
+/**
+ * Live histograms of a node's operation durations since startup.
+ *
+ * @param logSyncs the duration of each log write and sync
+ * @param applies the duration of each turn in which the applier applied entries
+ */
+public record NodeTimings(DurationHistogram logSyncs, DurationHistogram applies) {
+  /** Creates empty histograms with etcd's buckets, from 1 ms to 8 s. */
+  public NodeTimings() {
+    this(DurationHistogram.doubling(1_000_000, 14), DurationHistogram.doubling(1_000_000, 14));
+  }
+}

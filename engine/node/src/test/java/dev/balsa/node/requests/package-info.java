@@ -1,5 +1,0 @@
-/** Tests of request tracking. */
-@NullMarked
-package dev.balsa.node.requests;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,140 @@
+package dev.balsa.lab.code;
+
+import dev.balsa.lab.raft.LogEntry;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Lets time pass for a majority that can communicate, and checks that it elects a leader, keeps it,
+ * and applies a new command. Timers expire one at a time and in turn, so votes are never split, and
+ * the limits hold for the slowest reading of Figure 2.
+ */
+final class LivenessCheck {
+  private static final String ELECTS = "A majority elects a leader (§5.2)";
+  private static final String KEEPS = "Heartbeats prevent new elections (§5.2)";
+  private static final String APPLIES = "A command is committed and applied (§5.3)";
+
+  /** One round of elections spreads the highest term, and a second one reaches the best log. */
+  private static final int TIMEOUTS_PER_NODE = 3;
+
+  private static final int HEARTBEATS_PER_TIMEOUT = 3;
+
+  private final Cluster cluster;
+  private final Stage stage;
+  private final List<StudentNode> majority;
+
+  LivenessCheck(Cluster cluster, Stage stage) {
+    this.cluster = cluster;
+    this.stage = stage;
+    this.majority = cluster.majority();
+  }
+
+  /**
+   * Runs the cluster until it has made progress.
+   *
+   * @throws Finding.Failure if it makes none, or if the run fails in another way
+   */
+  void check() {
+    cluster.deliverAll();
+    StudentNode leader = elect();
+    checkHeartbeats(leader);
+    if (stage.includes(Stage.REPLICATION)) {
+      checkCommand(leader);
+    }
+  }
+
+  private StudentNode elect() {
+    for (int timeouts = 0; ; timeouts++) {
+      int term = majority.stream().mapToInt(node -> node.state().term()).max().orElseThrow();
+      for (StudentNode node : majority) {
+        if (node.state().leads(term)) {
+          return node;
+        }
+      }
+      if (timeouts == TIMEOUTS_PER_NODE * majority.size()) {
+        throw new Finding.Failure(
+            Finding.of(
+                ELECTS,
+                "a leader was expected, because nodes %s can reach each other. The timer of"
+                    + " each expired %d times, but there is no leader in their latest term, %d",
+                majority.stream().map(node -> "" + node.id()).collect(Collectors.joining(", ")),
+                TIMEOUTS_PER_NODE,
+                term));
+      }
+      cluster.expireTimer(majority.get(timeouts % majority.size()));
+      cluster.deliverAll();
+    }
+  }
+
+  private void checkHeartbeats(StudentNode leader) {
+    int term = leader.state().term();
+    int[] resets = majority.stream().mapToInt(StudentNode::timerResets).toArray();
+    for (int i = 0; i < HEARTBEATS_PER_TIMEOUT; i++) {
+      heartbeat(leader, term);
+    }
+    for (int i = 0; i < resets.length; i++) {
+      StudentNode node = majority.get(i);
+      if (node.id() != leader.id() && node.timerResets() == resets[i]) {
+        throw new Finding.Failure(
+            Finding.of(
+                KEEPS,
+                "node %d was expected to hear from leader %d and reset its election timer,"
+                    + " but did not in %d heartbeat intervals. It would start a needless election",
+                node.id(),
+                leader.id(),
+                HEARTBEATS_PER_TIMEOUT));
+      }
+    }
+  }
+
+  private void heartbeat(StudentNode leader, int term) {
+    cluster.expireTimer(leader);
+    cluster.deliverAll();
+    if (!leader.state().leads(term)) {
+      throw new Finding.Failure(
+          Finding.of(
+              KEEPS,
+              "node %d was expected to remain the leader of term %d, because no election"
+                  + " timer expired, but it stepped down",
+              leader.id(),
+              term));
+    }
+  }
+
+  private void checkCommand(StudentNode leader) {
+    int term = leader.state().term();
+    String command = cluster.write(leader);
+    cluster.deliverAll();
+    // A leader may step back one entry per heartbeat, and then send one entry per heartbeat.
+    int heartbeatsMax = 2 * leader.state().lastIndex() + 2 * HEARTBEATS_PER_TIMEOUT;
+    int heartbeats = 0;
+    for (StudentNode node : Stream.concat(Stream.of(leader), majority.stream()).toList()) {
+      for (; !node.appliedCommand().equals(command); heartbeats++) {
+        if (heartbeats == heartbeatsMax) {
+          throw new Finding.Failure(
+              Finding.of(
+                  APPLIES,
+                  "a client sent \"%s\" to leader %d, and every node that it can reach was"
+                      + " expected to apply it. After %d heartbeats, node %d %s",
+                  command,
+                  leader.id(),
+                  heartbeats,
+                  node.id(),
+                  obstacle(node.state(), new LogEntry(term, command))));
+        }
+        heartbeat(leader, term);
+      }
+    }
+  }
+
+  private static String obstacle(NodeState state, LogEntry entry) {
+    int index = state.log().indexOf(entry) + 1;
+    if (index == 0) {
+      return "does not have it in its log as an entry of term " + entry.term();
+    }
+    return index > state.commitIndex()
+        ? "has it at index " + index + ", but its commitIndex is " + state.commitIndex()
+        : "has committed it, but has not called apply(" + index + ")";
+  }
+}
