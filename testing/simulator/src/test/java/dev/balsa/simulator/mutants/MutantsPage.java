@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /** Generates the page that lists each mutant and the check that detects it. */
 final class MutantsPage {
-  static final Path FILE = Sources.root().resolve("docs/internals/mutants.md");
+  static final Path FILE = Sources.root().resolve("testing/simulator/mutant-results.md");
 
   private static final String HEAD =
       """
@@ -136,27 +136,10 @@ final class MutantsPage {
     return String.format(
         Locale.ROOT,
         """
-        # Planted bugs
+        # Results of the planted bugs
 
-        A simulator that finds no bugs is useful only if it is known to detect them, so its tests
-        plant some. A *mutant* is Balsa with one small bug that the simulator must detect. The bugs
-        come from released Raft systems (M), from the Python library raftos (R, E),
-        and from this project (all other prefixes).
-
-        Each mutant is a text replacement in one source file, defined in
-        `testing/simulator/src/test/java/dev/balsa/simulator/mutants/MutantsOf*.java`. The test
-        compiles the modified file in memory and loads it with a fresh copy of Balsa; the production
-        code has no hooks for this. The test fails unless the search text occurs exactly once, so a
-        mutant cannot silently stop applying.
-
-        To run one mutant:
-
-            ./mvnw -pl testing/simulator -am test -Dtest=MutantsTest -Dbalsa.mutants=M05
-
-        This prints the change, the seed that detected it, and the violated property. Separate
-        multiple IDs with commas. To run all mutants, omit the property. Add
-        `-Dbalsa.mutants.write=true` to update their rows here. Only `bin/campaign mutants` plants
-        bugs routinely, so a refactoring need not repair them before it is merged.
+        `MutantsTest` and `ExplorerMutantsTest` write this file and compare their results with it.
+        [Planted bugs](../../docs/internals/mutants.md) explains how to run them.
 
         Each search starts at seed %d, and each run injects faults for %d simulated seconds before
         the cluster must recover. A mutant must be detected within %,d seeds, or within %,d if it
@@ -167,12 +150,12 @@ final class MutantsPage {
         `-Dtest=MutantSeedsTest -Dbalsa.effort=long`.
 
         For each bug in the core, the last column names the model in which the
-        [explorer](explorer.md) finds it, and the cost of that run; cost 0 is the model's start
+        [explorer](../../docs/internals/explorer.md) finds it, and the cost of that run;
+        cost 0 is the model's start
         scenario. All models are searched at cost 1, and then one to six models that fit the
         section, up to %,d states each; progress is checked up to cost %d. "not found" refers only
         to these bounds. The explorer looks for harm, so it cannot find bugs that only waste time
-        or messages, or that break a rule without a consequence. To update the column without
-        running seeds, use the same options with `-Dtest=ExplorerMutantsTest`.
+        or messages, or that break a rule without a consequence.
         """,
         MutantSearch.FIRST_SEED,
         MutantSeeds.SAFETY_SECONDS,
