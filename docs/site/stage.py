@@ -1,9 +1,10 @@
-"""Copies the pages to the given directory for bin/site, and rewrites the links that leave docs/."""
+"""Copies the pages to the given directory for bin/site, adds the front page, and rewrites the links that leave docs/."""
 
 import os
 import re
 import shutil
 import sys
+from itertools import takewhile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -14,6 +15,8 @@ ROOT_PAGES = {
     "CHANGELOG.md": "reference/changelog.md",
     "SECURITY.md": "reference/security-policy.md",
 }
+FRONT_PAGE = DOCS / "site" / "front-page.md"
+EXAMPLE = re.compile(r"<!-- README: (.+) -->")
 # Code is matched too, so that it is skipped.
 LINK = re.compile(r"(?ms)^ *```.*?^ *```|`[^`\n]+`|\]\((?![a-z]+:)([^()\s#]+)")
 
@@ -23,6 +26,8 @@ def stage(output):
     for file in DOCS.rglob("*"):
         if file.is_file() and DOCS / "site" not in file.parents:
             places[file] = output / file.relative_to(DOCS)
+    # On the site, the front page and the tabs replace the table of contents.
+    places[FRONT_PAGE] = places.pop(DOCS / "README.md")
     broken = []
 
     def rewrite(page, match):
@@ -42,10 +47,17 @@ def stage(output):
         place.parent.mkdir(parents=True, exist_ok=True)
         if file.suffix == ".md":
             text = LINK.sub(lambda match: rewrite(file, match), file.read_text("utf-8"))
-            place.write_text(text, "utf-8")
+            place.write_text(EXAMPLE.sub(lambda match: example(match[1]), text), "utf-8")
         else:
             shutil.copy(file, place)
     return broken
+
+
+def example(heading):
+    """Returns the first example in a section of the README: its code blocks up to the first in another language."""
+    section = (ROOT / "README.md").read_text("utf-8").split(f"\n## {heading}\n")[1].split("\n## ")[0]
+    blocks = re.findall(r"(?ms)^(```(\w*)\n.*?^```)$", section)
+    return "\n\n".join(code for code, _ in takewhile(lambda block: block[1] == blocks[0][1], blocks))
 
 
 def copy_source(source, output):
