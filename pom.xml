@@ -107,6 +107,7 @@
     <version.junit>6.1.3</version.junit>
     <version.kotlin>2.3.20</version.kotlin>
     <version.maven-dependency-plugin>3.11.0</version.maven-dependency-plugin>
+    <version.mermaid>11.14.0</version.mermaid>
     <version.micrometer>1.15.0</version.micrometer>
     <version.netty>4.2.18.Final</version.netty>
     <version.netty-4.1>4.1.135.Final</version.netty-4.1>

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 /**
  * Checks that the explorer detects planted bugs. {@code -Dbalsa.effort=long} searches for all
  * mutants of the core, and {@code -Dbalsa.mutants=M01,R3} for the named ones. It must find those
- * that {@code docs/internals/mutants.md} lists as found; {@code -Dbalsa.mutants.write=true} writes
+ * that {@code testing/simulator/mutant-results.md} lists as found; {@code -Dbalsa.mutants.write=true} writes
  * the results there.
  */
 class ExplorerMutantsTest {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * Checks that the simulator detects planted bugs. {@code -Dbalsa.mutants=M01,R3} selects some of
  * them. {@code -Dbalsa.mutants.write=true} writes their results to {@code
- * docs/internals/mutants.md}.
+ * testing/simulator/mutant-results.md}.
  */
 @CampaignOnly
 class MutantsTest {

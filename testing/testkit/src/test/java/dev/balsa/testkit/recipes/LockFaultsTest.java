@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests each row of the fault table in docs/library/recipes/README.md. */
+/** Tests each fault that is described in docs/library/recipes/README.md. */
 @BalsaTest
 class LockFaultsTest {
   static int follower(TestCluster cluster) {
