@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 /**
  * Checks that the explorer detects planted bugs. {@code -Dbalsa.effort=long} searches for all
  * mutants of the core, and {@code -Dbalsa.mutants=M01,R3} for the named ones. It must find those
- * that {@code testing/simulator/mutant-results.md} lists as found; {@code -Dbalsa.mutants.write=true} writes
- * the results there.
+ * that {@code testing/simulator/mutant-results.md} lists as found; {@code
+ * -Dbalsa.mutants.write=true} writes the results there.
  */
 class ExplorerMutantsTest {
   /** The cost up to which progress is checked. Safety is checked in all runs. */
