@@ -84,6 +84,7 @@ final class Checkout {
             "docs/faq.md",
             "engine/core/pom.xml",
             "protocol/api/pom.xml",
+            "etcd/server/pom.xml",
             "library/balsa/pom.xml",
             "testing/simulator/pom.xml",
             "teaching/lab/pom.xml",
