@@ -21,7 +21,7 @@ record BalsaClient(Balsa balsa) implements Client {
   @Override
   public Callable<Long> increment(String name) {
     DistributedCounter counter = balsa.counter(name);
-    return () -> counter.add(1);
+    return () -> counter.addAndGet(1);
   }
 
   @Override
