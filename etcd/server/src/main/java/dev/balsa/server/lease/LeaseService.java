@@ -15,6 +15,7 @@ import dev.balsa.kv.Lease;
 import dev.balsa.kv.RequestBudget;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Permission;
+import dev.balsa.kv.responses.PairList;
 import dev.balsa.kv.responses.RevisionResponse;
 import dev.balsa.kv.table.BlockingGuard;
 import dev.balsa.server.encoding.LazyMessage;
@@ -26,6 +27,7 @@ import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.server.rpc.StoreReads;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Arrays;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -142,6 +144,11 @@ public final class LeaseService {
     if (!request.getKeys()) {
       return LazyMessage.of(response.build());
     }
+    LongSummaryStatistics sizes =
+        view.leases()
+            .pairs(lease.id())
+            .mapToLong(pair -> LazyMessage.elementBytes(pair.key().length()))
+            .summaryStatistics();
     return LazyMessage.of(
         response,
         LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER,
@@ -150,7 +157,8 @@ public final class LeaseService {
                 .pairs(lease.id())
                 .<Object>map(pair -> Protos.bytes(pair.key()))
                 .iterator(),
-        0);
+        sizes.getSum(),
+        PairList.HELD_KEYS * Math.max(0, sizes.getMax()));
   }
 
   private LazyMessage leases(Call call, StoreView view, RequestBudget budget) {

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -58,11 +59,11 @@ final class ResponseTransfer {
   /**
    * Prepares for messages that read a view as they are encoded. Call it before {@link #start}.
    *
-   * @param files closed when the call ends or stalls
+   * @param files closed when the call ends or stalls, or takes long while the disk lacks space
    */
-  void readFrom(Readers readers, StateFiles.Pin files) {
+  void readFrom(Readers readers, StateFiles.Pin files, BooleanSupplier lacksSpace) {
     encoders = readers.pool;
-    closeWhenStalled(files);
+    closeWhenStalled(files, lacksSpace);
     call.onEnd(() -> {
       files.close();
       // The timer would retain the call, which is no longer charged to the budget.
@@ -70,11 +71,11 @@ final class ResponseTransfer {
     });
   }
 
-  private void closeWhenStalled(StateFiles.Pin files) {
+  private void closeWhenStalled(StateFiles.Pin files, BooleanSupplier lacksSpace) {
     Runnable check =
         () -> {
-          if (progressed && call.isOpen()) {
-            closeWhenStalled(files);
+          if (progressed && call.isOpen() && !lacksSpace.getAsBoolean()) {
+            closeWhenStalled(files, lacksSpace);
           } else {
             files.close();
           }

@@ -141,6 +141,10 @@ public final class StoreReads {
     }
   }
 
+  private boolean lacksSpace() {
+    return member.node().coreStatus().lacksSpace();
+  }
+
   /** Stops a read that must wait for memory. */
   private static final class NoMemoryException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -173,7 +177,7 @@ public final class StoreReads {
           Sender sender = new Sender(call);
           if (view != null) {
             sender.retain(view);
-            sender.transfer.readFrom(readers, view.pin());
+            sender.transfer.readFrom(readers, view.pin(), this::lacksSpace);
           }
           sender.transfer.start(() -> message.apply(response), delivery.heapBytes());
         });
@@ -282,7 +286,7 @@ public final class StoreReads {
       ResponseTransfer transfer = sender().transfer;
       sender().pin.release();
       if (transfer.reserve(ownBytes, this::startAgain)) {
-        transfer.readFrom(readers, view.pin());
+        transfer.readFrom(readers, view.pin(), StoreReads.this::lacksSpace);
         sender().retain(view);
         transfer.start(messages, ownBytes);
       }

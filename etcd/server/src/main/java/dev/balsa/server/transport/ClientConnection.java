@@ -147,6 +147,15 @@ final class ClientConnection extends ChannelDuplexHandler {
     charges.input().set(deferredBytes + unparsedBytes);
   }
 
+  /** Like {@link #unparsed}, but returns false if the client's share does not allow the memory. */
+  boolean tryUnparsed(long bytes) {
+    boolean allowed = charges.input().tryAdd(Math.max(0, bytes - unparsedBytes));
+    if (allowed) {
+      unparsed(bytes);
+    }
+    return allowed;
+  }
+
   /** Adds to the memory of output that the protocol holds back. The next flush charges it. */
   void queued(long delta) {
     queuedBytes += delta;

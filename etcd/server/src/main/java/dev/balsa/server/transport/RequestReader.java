@@ -126,11 +126,18 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
 
   private void readMore(ChannelHandlerContext ctx) {
     long inputBytes = unparsed.memoryBytes(waiting.size());
-    // Only the server delays a request that waits for memory, so it must not count as stalled.
-    connection.unparsed(state == State.WAIT ? 0 : inputBytes);
-    if (state == State.WAIT && !body.keepInput(inputBytes)) {
-      reject(ctx, RequestMemory.EXHAUSTED);
-      takeWaiting(ctx);
+    if (state == State.WAIT) {
+      // Only the server delays a request that waits for memory, so it must not count as stalled.
+      connection.unparsed(0);
+      if (!body.keepInput(inputBytes)) {
+        reject(ctx, RequestMemory.EXHAUSTED);
+        takeWaiting(ctx);
+      }
+    } else if (waiting.isEmpty()) {
+      connection.unparsed(inputBytes);
+    } else if (!connection.tryUnparsed(inputBytes)) {
+      // Pipelined requests can take megabytes, and their connection never appears stalled.
+      connection.abort();
     }
     if (isReading() && waiting.isEmpty()) {
       ctx.read();

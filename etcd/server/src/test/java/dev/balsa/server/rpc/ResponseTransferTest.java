@@ -16,7 +16,8 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ResponseTransferTest {
   private final ClientLimits limits =
@@ -25,8 +26,9 @@ class ResponseTransferTest {
   private final WorkerPool pool = WorkerPool.ofReaders(pieces::add, limits.tracker(), () -> 0);
   private final EmbeddedChannel loop = new EmbeddedChannel();
 
-  @Test
-  void filesStayPinnedOnlyWhileTheTransferProgresses() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void filesStayPinnedOnlyWhileTheTransferProgressesAndThereIsSpace(boolean lacksSpace) {
     loop.freezeTime();
     MethodTable methods = new MethodTable(pool, pool);
     methods.add("KV/RangeStream", RangeRequest.getDefaultInstance(), (_, _) -> {});
@@ -34,14 +36,14 @@ class ResponseTransferTest {
     Call call = new DirectCall(method, null, Origin.UNKNOWN, limits.of("test"), loop.eventLoop());
     AtomicBoolean released = new AtomicBoolean();
     ResponseTransfer transfer = new ResponseTransfer(call);
-    transfer.readFrom(new Readers(new Store(), pool), () -> released.set(true));
+    transfer.readFrom(new Readers(new Store(), pool), () -> released.set(true), () -> lacksSpace);
     LazyMessage message = LazyMessage.of(RangeStreamResponse.getDefaultInstance());
     transfer.start(Stream.generate(() -> message).iterator(), 0);
 
     pieces.remove().run();
     loop.runPendingTasks();
     passStallTime();
-    assertThat(released).isFalse();
+    assertThat(released.get()).isEqualTo(lacksSpace);
     passStallTime();
     assertThat(released).isTrue();
     assertThat(call.isOpen()).isTrue();

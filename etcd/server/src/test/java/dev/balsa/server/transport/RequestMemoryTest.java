@@ -9,11 +9,14 @@ import static dev.balsa.server.transport.RawHttp2.SETTINGS;
 import static dev.balsa.server.transport.RawHttp2.WINDOW_UPDATE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.sun.management.ThreadMXBean;
 import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
+import dev.balsa.etcd.rpc.LeaseTimeToLiveRequest;
 import dev.balsa.etcd.rpc.RangeRequest;
+import dev.balsa.kv.responses.PairList;
 import dev.balsa.server.GrpcTestServer;
 import dev.balsa.server.RawHttp;
 import dev.balsa.server.TestServer;
@@ -24,7 +27,10 @@ import dev.balsa.server.transport.RawHttp2.Frame;
 import dev.balsa.testing.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -33,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -341,6 +348,51 @@ class RequestMemoryTest {
       }
     } finally {
       clients.forEach(RawHttp::close);
+    }
+  }
+
+  /** Such a connection never stalls while it is served, so its memory could not be reclaimed. */
+  @Test
+  void pipelinedRequestsBeyondTheShareCloseTheConnection() {
+    int requests = 10_000;
+    try (RawHttp uploading = SERVED.connect();
+        RawHttp http = SERVED.connect()) {
+      uploading.send(RawHttp.request("POST", "/v3/kv/put", " ".repeat(300_000)).substring(0, 4000));
+      Await.until("the body has memory", () -> usedBytes() > 900_000);
+
+      assertThatThrownBy(
+              () -> {
+                http.send("GET / HTTP/1.1\r\n\r\n".repeat(requests));
+                IntStream.range(0, requests).forEach(_ -> http.receive());
+              })
+          .isInstanceOf(UncheckedIOException.class)
+          .cause()
+          .isNotInstanceOf(SocketTimeoutException.class);
+    }
+  }
+
+  @Test
+  void unreadKeysOfALeaseAreCharged() throws IOException {
+    int keyBytes = 25_000;
+    try (RawHttp http = SERVED.connect()) {
+      assertThat(http.post("/v3/lease/grant", "{\"ID\":7,\"TTL\":600}").status()).isEqualTo(200);
+      for (String letter : List.of("x", "y", "z")) {
+        String key =
+            Base64.getEncoder()
+                .encodeToString(letter.repeat(keyBytes).getBytes(StandardCharsets.UTF_8));
+        assertThat(http.post("/v3/kv/put", "{\"key\":\"" + key + "\",\"lease\":7}").status())
+            .isEqualTo(200);
+      }
+      try (RawHttp2 client = connect()) {
+        client.send(SETTINGS, 0, 0, new byte[] {0, 4, 0, 0, 0, 0});
+        client.open(1, "Lease/LeaseTimeToLive");
+        client.data(1, LeaseTimeToLiveRequest.newBuilder().setID(7).setKeys(true).build());
+        client.await(HEADERS, 1);
+
+        assertThat(usedBytes()).isGreaterThan((long) PairList.HELD_KEYS * keyBytes);
+      } finally {
+        http.post("/v3/lease/revoke", "{\"ID\":7}");
+      }
     }
   }
 }
