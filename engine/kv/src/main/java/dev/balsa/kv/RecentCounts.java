@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class RecentCounts {
   private static final int COUNTS_MAX = 32;
 
+  /** A range with larger bounds is not remembered, because no client is charged for the memory. */
+  private static final int BOUNDS_BYTES_MAX = 16 << 10;
+
   private record Count(long revision, KeyRange keys, long count) {
     boolean precedes(long otherRevision, KeyRange rest) {
       return revision == otherRevision
@@ -57,7 +60,8 @@ public final class RecentCounts {
             ? pairs.count(keys, budget)
             : earlier.count - pairs.count(new KeyRange(earlier.keys.from(), keys.from()), budget);
     RangeResponse response = Ranges.evaluate(pairs, view.revision(), request, count, budget);
-    if (response.more()) {
+    if (response.more()
+        && request.key().length() + request.rangeEnd().length() <= BOUNDS_BYTES_MAX) {
       // The keys of a request may share their array with the rest of its message.
       KeyRange copy =
           KeyRange.of(

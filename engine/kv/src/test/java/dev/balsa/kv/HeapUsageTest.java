@@ -10,6 +10,7 @@ import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.Permission;
+import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.table.TableSettings;
@@ -194,5 +195,16 @@ class HeapUsageTest {
 
   private static long slotBytes(Class<?> type) {
     return type == byte.class || type == boolean.class ? 1 : type == int.class ? 4 : 8;
+  }
+
+  @Test
+  void recentCountsKeepNoLargeBounds() {
+    repeat(2, i -> put("k" + i, ""));
+    RecentCounts counts = new RecentCounts();
+    RangeRequest page = Fixtures.range("a".repeat(1 << 20), "z".repeat(1 << 20)).withLimit(1);
+
+    assertThat(counts.range(log.store.view(), page, RequestBudget.unlimited()).more()).isTrue();
+
+    assertThat(reachableBytes(counts)).isLessThan(1000);
   }
 }

@@ -311,4 +311,23 @@ class StoreTablesTest {
     assertThat(BlockingGuard.tryWithoutBlocking(() -> member.store.apply(entry)))
         .contains(responses.getLast());
   }
+
+  @Test
+  void aDamagedVersionTableIsDroppedOnceItIsCompacted() {
+    put(20, 10);
+    snapshot();
+    String damaged =
+        member.files.list().names().stream()
+            .filter(name -> name.startsWith("versions"))
+            .findFirst()
+            .orElseThrow();
+    member.files.list().corrupt(damaged, "a bit has flipped");
+    put(20, 10);
+    apply(new CompactionRequest(member.store.view().revision()));
+    snapshot();
+
+    member.maintain();
+
+    assertThat(member.files.list().names()).doesNotContain(damaged);
+  }
 }

@@ -185,7 +185,7 @@ public final class ChangeTables {
     return index;
   }
 
-  /** For a pair in a gap, returns a neighbor. The repair of any table also fills the gaps. */
+  /** For a pair in a gap, returns a neighbor. */
   private Table tableOf(KeyValue pair) {
     return spans.get(Math.min(indexOf(pair.modRevision()), spans.size() - 1)).table();
   }

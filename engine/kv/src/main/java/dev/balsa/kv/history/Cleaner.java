@@ -123,7 +123,7 @@ public final class Cleaner {
     return compactedBytes > settings.tableBytes() && bytes > DUE_RATIO * neededBytes;
   }
 
-  /** Joins the smallest two neighbors if there are too many tables. */
+  /** Joins the smallest two undamaged neighbors if there are too many tables. */
   private @Nullable FileJob join(History durable) {
     List<TableSpan> spans = durable.tables().spans();
     if (spans.size() <= settings.changeTablesMax()) {
@@ -132,8 +132,10 @@ public final class Cleaner {
     int best = 0;
     long bestBytes = settings.tableBytes();
     for (int i = 1; i < spans.size(); i++) {
-      long bytes = spans.get(i - 1).table().sizeBytes() + spans.get(i).table().sizeBytes();
-      if (bytes < bestBytes) {
+      Table first = spans.get(i - 1).table();
+      Table second = spans.get(i).table();
+      long bytes = first.sizeBytes() + second.sizeBytes();
+      if (bytes < bestBytes && !first.isReported() && !second.isReported()) {
         best = i;
         bestBytes = bytes;
       }

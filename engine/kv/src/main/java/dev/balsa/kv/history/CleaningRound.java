@@ -108,8 +108,10 @@ final class CleaningRound implements FileJob {
     return (double) marks.bytes / marks.span.table().sizeBytes();
   }
 
+  /** The copy of a damaged table would fail, and the copies that follow it would never start. */
   private boolean isWorthCopying(Marks marks) {
     return marks.span.last() < compactRevision
+        && !marks.span.table().isReported()
         && (removesAllGarbage() || utilization(marks) < 7.0 / 8)
         && marks.count < marks.span.table().count();
   }

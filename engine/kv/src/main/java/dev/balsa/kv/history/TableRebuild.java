@@ -26,6 +26,7 @@ final class TableRebuild implements FileJob {
   private final TolerantScan scan;
   private List<Row> fetched = List.of();
   private @Nullable ChangeRange missing;
+  private @Nullable Row withoutValue;
   private @Nullable TableWriter writer;
 
   TableRebuild(TableSpan span, long compactRevision, TableSettings settings) {
@@ -57,10 +58,12 @@ final class TableRebuild implements FileJob {
           writer.add(row);
           bytes += ChangeCodec.entryBytes(row.payload(), row.value().length());
         }
-        case Gap gap ->
-            lacks(
-                gap.from().compareTo(start) < 0 ? start : gap.from(),
-                Objects.requireNonNullElse(gap.to(), ChangeCodec.address(span.last() + 1, 0)));
+        case Gap gap -> {
+          withoutValue = gap.withoutValue();
+          lacks(
+              gap.from().compareTo(start) < 0 ? start : gap.from(),
+              Objects.requireNonNullElse(gap.to(), ChangeCodec.address(span.last() + 1, 0)));
+        }
       }
     }
     return true;
@@ -80,10 +83,20 @@ final class TableRebuild implements FileJob {
     ChangeRange range = Objects.requireNonNull(missing);
     ChangeRange.Part part = range.verify(answer);
     if (part != null) {
-      fetched = part.rows();
+      fetched = part.rows().stream().map(this::completed).toList();
       lacks(part.end(), range.to());
     }
     return part != null;
+  }
+
+  /**
+   * Takes only the value if the rest is known. The other member may have applied a later
+   * compaction, which removes the previous pair of a change and thereby affects the state hash.
+   */
+  private Row completed(Row row) {
+    return withoutValue == null
+        ? row
+        : new Row(withoutValue.key(), withoutValue.weight(), withoutValue.payload(), row.value());
   }
 
   @Override

@@ -40,8 +40,8 @@ public final class KeyMerge implements FileJob {
   }
 
   /**
-   * Returns a merge that is due, or null. It avoids the tables of running jobs, and damaged tables,
-   * which would make it fail until the newer tables reach {@link #TABLES_MAX}.
+   * Returns a merge that is due, or null. It avoids the tables of running jobs, and damaged tables
+   * that it would read, which would make it fail until the newer tables reach {@link #TABLES_MAX}.
    *
    * @param oldestFirst all tables of one kind
    * @param revisionMin the oldest revision whose versions are needed, or 0 for tables of current
@@ -61,7 +61,7 @@ public final class KeyMerge implements FileJob {
       long bytes = 0;
       while (end < tables.size()
           && !busy.contains(tables.get(end).fileName())
-          && !tables.get(end).isReported()
+          && (!tables.get(end).isReported() || tables.get(end).name().last() < revisionMin)
           && (end == first || tables.get(end).sizeBytes() < SIZE_RATIO * bytes)) {
         bytes += tables.get(end++).sizeBytes();
       }

@@ -25,8 +25,9 @@ public final class TolerantScan {
    *
    * @param from the inclusive start; empty at the start of the table
    * @param to the exclusive end, or null at the end of the table
+   * @param withoutValue the only entry of the range if just its value is unreadable, or else null
    */
-  public record Gap(Bytes from, @Nullable Bytes to) implements Item {}
+  public record Gap(Bytes from, @Nullable Bytes to, @Nullable Row withoutValue) implements Item {}
 
   /** A block on the path from the root, and the keys that it covers. */
   private static final class Frame {
@@ -57,7 +58,8 @@ public final class TolerantScan {
    * @throws dev.balsa.log.files.DeletedFileException if the table has been deleted
    */
   public @Nullable Item next() {
-    Item item = hasStarted ? null : enter(() -> table.footer().root(), new Gap(Bytes.EMPTY, null));
+    Item item =
+        hasStarted ? null : enter(() -> table.footer().root(), new Gap(Bytes.EMPTY, null, null));
     hasStarted = true;
     while (item == null && !path.isEmpty()) {
       Frame frame = path.getLast();
@@ -78,7 +80,8 @@ public final class TolerantScan {
     Gap keys =
         new Gap(
             index == 0 ? parent.keys.from() : branch.key(index),
-            index + 1 < branch.count() ? branch.key(index + 1) : parent.keys.to());
+            index + 1 < branch.count() ? branch.key(index + 1) : parent.keys.to(),
+            null);
     return enter(() -> TableCursor.childPointer(branch, index), keys);
   }
 
@@ -100,14 +103,16 @@ public final class TolerantScan {
     Bytes key = leaf.key(index);
     ByteReader body = leaf.body(index);
     Bytes payload = body.bytes("payload");
+    long weight = leaf.weightBefore(index + 1) - leaf.weightBefore(index);
     try {
       Bytes value =
           body.bool("is separate")
               ? Bytes.wrap(table.read(Pointer.read(body), false))
               : body.rest();
-      return new Row(key, leaf.weightBefore(index + 1) - leaf.weightBefore(index), payload, value);
+      return new Row(key, weight, payload, value);
     } catch (CorruptFileException unreadable) {
-      return new Gap(key, Bytes.wrap(Arrays.copyOf(key.toArray(), key.length() + 1)));
+      Bytes successor = Bytes.wrap(Arrays.copyOf(key.toArray(), key.length() + 1));
+      return new Gap(key, successor, new Row(key, weight, payload, Bytes.EMPTY));
     }
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.table.BlockCache;
+import dev.balsa.kv.table.Table;
 import dev.balsa.kv.table.TableName;
 import dev.balsa.kv.table.TableName.Kind;
 import dev.balsa.kv.table.TableSettings;
@@ -200,5 +201,39 @@ class ChangeTablesTest {
 
   private String name(Kind kind, long first, long last) {
     return new TableName(kind, first, last, ids.incrementAndGet()).toString();
+  }
+
+  @Test
+  void aDamagedTableIsNotCopiedAndDelaysNoOther() {
+    for (int table = 0; table < 3; table++) {
+      member.put("kept" + table, VALUE);
+      fill(20);
+      member.spill(member.freeze());
+    }
+    fill(20);
+    compactAndSpill();
+    Table damaged = member.history.tables().all().getFirst();
+    damaged.corrupt("a bit has flipped");
+    member.cleaner.requestRound(member.revision);
+
+    member.clean();
+
+    assertThat(member.history.tables().all())
+        .extracting(Table::count)
+        .containsExactly(21L, 2L, 20L);
+  }
+
+  @Test
+  void aDamagedTableIsNotJoined() {
+    Member limited = member(2);
+    for (int table = 0; table < 3; table++) {
+      limited.put("k" + table, VALUE.repeat(table));
+      limited.spill(limited.freeze());
+    }
+    limited.history.tables().all().getFirst().corrupt("a bit has flipped");
+
+    limited.clean();
+
+    assertThat(limited.history.tables().all()).extracting(Table::count).containsExactly(1L, 2L);
   }
 }

@@ -170,4 +170,22 @@ final class TableRebuildTest {
     assertThat(rebuild(part -> part)).isTrue();
     assertAllValues();
   }
+
+  /** The weight of a change counts toward the state hash, and a compaction reduces it. */
+  @Test
+  void aValueFromAMemberThatHasCompactedLeavesTheHistoryUnchanged() {
+    for (Member member : List.of(asking, other)) {
+      member.put("k", "old");
+      member.put("k", value(17));
+      member.put("x", "y");
+    }
+    asking.spill(asking.freeze());
+    other.history = other.history.compacted(other.revision);
+    damageValue(asking, 17);
+
+    assertThat(rebuild(part -> part)).isTrue();
+
+    assertThat(asking.history.compacted(asking.revision).sizeBytes())
+        .isEqualTo(other.history.sizeBytes());
+  }
 }

@@ -9,8 +9,8 @@ import java.util.List;
  * member responds, because the files of different members have different names.
  *
  * <p>The applier waits for the snapshot, so if no member sends one, the requests pause for a while
- * and the applier catches up. Each series of requests is longer than the previous one, because a
- * snapshot that takes long to write is useless once the applier has passed it.
+ * and the applier catches up. The series of requests last 2, 2, 4 and 8 timeouts and then repeat,
+ * because a snapshot that takes long to write is useless once the applier has passed it.
  */
 final class SnapshotSource {
   private static final int TIMEOUTS_PER_PAUSE = 4;

@@ -135,7 +135,8 @@ public final class TableCorruptions {
         gaps.add(
             new Gap(
                 gap.from().length() == 0 ? address(table.name().first()) : gap.from(),
-                Objects.requireNonNullElse(gap.to(), address(table.name().last() + 1))));
+                Objects.requireNonNullElse(gap.to(), address(table.name().last() + 1)),
+                null));
       }
     }
     return gaps;
