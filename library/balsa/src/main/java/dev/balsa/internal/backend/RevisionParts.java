@@ -22,6 +22,17 @@ public final class RevisionParts {
     return pair == null ? 0 : pair.sizeBytes();
   }
 
+  /** Removes and returns the changes before the last revision, which may be incomplete. */
+  public List<Change> takeEarlierRevisions() {
+    if (changes.isEmpty() || changes.getFirst().revision() == changes.getLast().revision()) {
+      return List.of();
+    }
+    List<Change> all = take();
+    long last = all.getLast().revision();
+    add(all.stream().filter(change -> change.revision() == last).toList());
+    return all.stream().filter(change -> change.revision() < last).toList();
+  }
+
   /** Removes and returns the collected changes. */
   public List<Change> take() {
     List<Change> taken = changes;

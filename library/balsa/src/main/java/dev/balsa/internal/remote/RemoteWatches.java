@@ -129,7 +129,7 @@ final class RemoteWatches {
     private final KeyRange keys;
     private final WatchListener listener;
 
-    /** The first part of a message that the server has split. */
+    /** The received part of the last revision in a message that the server has split. */
     private final RevisionParts fragments = new RevisionParts();
 
     /** The listener has received all changes up to this revision. */
@@ -183,10 +183,7 @@ final class RemoteWatches {
         start();
         return;
       }
-      if (isFragment) {
-        return;
-      }
-      List<Change> changes = fragments.take();
+      List<Change> changes = isFragment ? fragments.takeEarlierRevisions() : fragments.take();
       // A compaction can remove the previous value after the watcher has been accepted.
       long incomplete =
           changes.stream()

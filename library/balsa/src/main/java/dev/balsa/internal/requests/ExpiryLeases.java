@@ -140,7 +140,9 @@ public final class ExpiryLeases {
     var candidates = byEnd.subMap(earliest, true, latest, true).values();
     candidates.removeIf(each -> each.uses >= USES_MAX || each.granted.isCompletedExceptionally());
     for (Shared shared : candidates) {
-      if (shared.guaranteedNanos(nowNanos, wallMillis) >= ttlNanos) {
+      // A restore restarts a lease with its full duration, so that must not be much longer either.
+      if (shared.guaranteedNanos(nowNanos, wallMillis) >= ttlNanos
+          && shared.seconds * SECOND_NANOS <= latest - elapsedNanos) {
         shared.uses++;
         return shared;
       }

@@ -157,6 +157,28 @@ class RemoteBackendTest {
     assertThat(events).containsExactly("gap 101", "change 102");
   }
 
+  /** etcd sends up to 1,000 revisions in one response to a watcher that is behind. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLargeResponseYieldsAGapOnlyIfItIsOneRevision(boolean isOneRevision)
+      throws InterruptedException {
+    Create watch = watchAt(100);
+    Bytes value = Bytes.wrap(new byte[1 << 20]);
+
+    for (int i = 0; i < 40; i++) {
+      long revision = isOneRevision ? 101 : 101 + i;
+      var change =
+          new Change(revision, 0, KEY, null, new KeyValue(KEY, value, revision, revision, 1, 0));
+      watch.receiver().onChanges(watch.request().watchId(), List.of(change), i < 39);
+    }
+
+    if (isOneRevision) {
+      assertContinuesAfterGap(101);
+    } else {
+      assertThat(events).hasSize(40).startsWith("change 101").endsWith("change 140");
+    }
+  }
+
   @Test
   void aDeniedWatchFailsAlone() throws InterruptedException {
     Create allowed = watchAt(100);

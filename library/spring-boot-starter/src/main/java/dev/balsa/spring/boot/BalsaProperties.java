@@ -173,7 +173,7 @@ record BalsaProperties(
     }
     ifSet(requestTimeout, builder::requestTimeout);
     ifSet(leaseTtl, builder::leaseTtl);
-    ifSet(namespace, builder::namespace);
+    ifSet(namespace, name -> builder.namespace(resolved(name, "namespace")));
   }
 
   /** Applies the properties of a member, which may be a local one. */
@@ -218,7 +218,7 @@ record BalsaProperties(
     ifSet(storeCache, size -> builder.storeCacheBytes(size.toBytes()));
     ifSet(requestTimeout, builder::requestTimeout);
     ifSet(leaseTtl, builder::leaseTtl);
-    ifSet(namespace, builder::namespace);
+    ifSet(namespace, name -> builder.namespace(resolved(name, "namespace")));
   }
 
   /** Omits the password. */

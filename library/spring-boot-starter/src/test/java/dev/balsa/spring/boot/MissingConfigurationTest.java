@@ -34,6 +34,7 @@ class MissingConfigurationTest {
     "balsa.members=a:1 balsa.id=1 balsa.directory=, require balsa.directory",
     "balsa.members=a:1 balsa.id=1 balsa.directory=target/${UNSET}, balsa.directory has",
     "balsa.local=true balsa.cluster-name=${UNSET}, balsa.cluster-name has",
+    "balsa.local=true balsa.namespace=${UNSET}, balsa.namespace has",
     "balsa.members=a:1 balsa.id=1 balsa.directory=d balsa.tls.certificate=, balsa.tls.certificate"
   })
   void theApplicationDoesNotStart(String properties, String text) {

@@ -102,6 +102,18 @@ class ExpiryTest {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
+  /** A restore restarts each lease with its full duration. */
+  @Test
+  void aShortTimeToLiveDoesNotShareTheEndOfALongLease() {
+    DistributedMap<String, String> map = writer();
+    map.put("long", "", Duration.ofSeconds(60));
+    skip(Duration.ofSeconds(55));
+
+    map.put("short", "", Duration.ofSeconds(5));
+
+    assertThat(store().leases().all()).anyMatch(lease -> lease.ttlSeconds() == 6);
+  }
+
   @Test
   @SystemTest
   void sessionsOfSixWeeksShareLeases() {
