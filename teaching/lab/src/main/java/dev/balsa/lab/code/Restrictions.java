@@ -33,7 +33,7 @@ final class Restrictions {
   private static final List<Rule> RULES =
       List.of(
           new Rule(
-              "java/lang/(System.exit|Runtime.*)",
+              "java/lang/(System\\.exit|Runtime\\..*)",
               "The code ends the process",
               "All nodes run in one process. To stop at a state that should not occur, throw an exception."),
           new Rule(

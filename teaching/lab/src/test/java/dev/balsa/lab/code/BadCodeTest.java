@@ -36,6 +36,8 @@ final class BadCodeTest {
           onElectionTimeout();                      | An endless recursion           | out of stack
           while (id > 0) send(2, new RequestVoteResponse(0, false)); | Too many messages | one handler
           while (id > 0) log.append(LogEntry.noOp(0)); | An exception                | 200 entries
+          if (id > 0) throw new RuntimeException("boom"); | An exception             | boom
+          Runtime.getRuntime().halt(0);             | The code ends the process      | uses Runtime
           assert id < 0 : "boom";                   | An exception                   | boom
           System.exit(0); | The code ends the process      | uses System.exit
           peers.forEach(System::exit);              | The code ends the process      | uses System.exit
