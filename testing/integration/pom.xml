@@ -20,12 +20,6 @@
   <dependencies>
     <dependency>
       <groupId>dev.balsa</groupId>
-      <artifactId>balsa-cli</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.balsa</groupId>
       <artifactId>balsa-client</artifactId>
       <scope>test</scope>
     </dependency>
@@ -87,6 +81,24 @@
           <artifactId>balsa-lab</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+
+    <!-- Only BalsaServerTest needs the program, so the quick tier of this module does not wait for the tests of that one. -->
+    <profile>
+      <id>system</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.balsa</groupId>
+          <artifactId>balsa-cli</artifactId>
+          <version>${project.version}</version>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -5,7 +5,6 @@ import static dev.balsa.contract.Deployment.newName;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.Balsa;
-import dev.balsa.cli.Main;
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.etcd.admin.UpgradeRequest;
 import dev.balsa.etcd.client.AdminRpc;
@@ -39,7 +38,8 @@ class BalsaServerTest extends ContractSuite {
 
   @Override
   List<InetSocketAddress> start() throws Exception {
-    Launch launch = Launch.java(Main.class, "-Dbalsa.testLevel=" + CONFIGURATION.upgraded());
+    Class<?> main = Class.forName("dev.balsa.cli.Main"); // not a dependency in the other tiers
+    Launch launch = Launch.java(main, "-Dbalsa.testLevel=" + CONFIGURATION.upgraded());
     LocalCluster cluster = startServers(3, launch.with("etcd"), CONFIGURATION.storeFlags());
     if (CONFIGURATION.upgraded()) {
       var request = UpgradeRequest.getDefaultInstance();
