@@ -78,12 +78,22 @@ public final class Cleaner {
       // The copy failed. If the disk is full, a new round may find tables to drop instead.
       plans.clear();
     }
+    if (plans.stream().anyMatch(Cleaner::readsDamagedTable)) {
+      // Its copy would keep failing. A new round leaves that table out.
+      plans.clear();
+      cleanedRevision = 0;
+      servedRevision = 0;
+    }
     job =
         plans.isEmpty()
             ? round(durable, pairBytes, pairs)
             : new TableCopy(plans.element(), plannedRevision, settings);
     job = job != null ? job : join(durable);
     return job;
+  }
+
+  private static boolean readsDamagedTable(Plan plan) {
+    return plan.sources().stream().anyMatch(source -> source.span().table().isReported());
   }
 
   private void adopt(CleaningRound round) {

@@ -20,6 +20,8 @@ import java.util.Random;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ChangeTablesTest {
   private static final String VALUE = "v".repeat(1000);
@@ -203,8 +205,9 @@ class ChangeTablesTest {
     return new TableName(kind, first, last, ids.incrementAndGet()).toString();
   }
 
-  @Test
-  void aDamagedTableIsNotCopiedAndDelaysNoOther() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDamagedTableIsNotCopiedAndDelaysNoOther(boolean isFoundAfterPlanning) {
     for (int table = 0; table < 3; table++) {
       member.put("kept" + table, VALUE);
       fill(20);
@@ -212,9 +215,11 @@ class ChangeTablesTest {
     }
     fill(20);
     compactAndSpill();
-    Table damaged = member.history.tables().all().getFirst();
-    damaged.corrupt("a bit has flipped");
     member.cleaner.requestRound(member.revision);
+    if (isFoundAfterPlanning) {
+      member.files.run(Objects.requireNonNull(member.nextJob()));
+    }
+    member.history.tables().all().getFirst().corrupt("a bit has flipped");
 
     member.clean();
 
