@@ -6,6 +6,9 @@ import java.io.IOException;
 public final class CorruptFileException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
+  /** Stands for the log. No state file has this name, so none is repaired. */
+  private static final String LOG = "log";
+
   /** What is known about the file, in the order of increasing certainty that it is damaged. */
   public enum Evidence {
     /** A read has failed, which says nothing about the contents. */
@@ -26,7 +29,7 @@ public final class CorruptFileException extends RuntimeException {
   }
 
   private CorruptFileException(String name, Evidence evidence, String predicate) {
-    super("the state file " + name + " " + predicate);
+    super((name.equals(LOG) ? "the log " : "the state file " + name + " ") + predicate);
     this.name = name;
     this.evidence = evidence;
     this.predicate = predicate;
@@ -37,6 +40,12 @@ public final class CorruptFileException extends RuntimeException {
         name,
         Evidence.READ_FAILED,
         "cannot be read at byte " + position + ": " + cause.getMessage());
+  }
+
+  /** Returns an exception for a failed read of the log, which can only be tried again. */
+  public static CorruptFileException logReadFailed(long index, IOException cause) {
+    return new CorruptFileException(
+        LOG, Evidence.READ_FAILED, "cannot be read at entry " + index + ": " + cause.getMessage());
   }
 
   /** Returns the same error for a file whose reads have kept failing. */

@@ -5,6 +5,8 @@ import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.ReadBackException;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.disk.SpaceClaim;
 import dev.balsa.log.files.FileList;
 import java.io.IOException;
@@ -96,6 +98,25 @@ public final class SnapshotDraft {
   /** Syncs and verifies the file, then renames it to its final name. */
   void commit() throws IOException {
     file.sync();
+    long sizeBytes;
+    try {
+      sizeBytes = verify();
+    } catch (CorruptSnapshotException | UnsupportedFormatException invalid) {
+      throw invalid;
+    } catch (IOException e) {
+      throw new ReadBackException(name, e);
+    }
+    closed = true;
+    try {
+      file.close();
+      snapshots.install(name, meta, sizeBytes, files, space);
+    } finally {
+      snapshots.closed(this);
+    }
+  }
+
+  /** Reads the whole file, and returns its size. */
+  private long verify() throws IOException {
     SnapshotScan scan = SnapshotScan.of(name, file, settings);
     if (!scan.header().meta().equals(meta)) {
       throw new CorruptSnapshotException(name, 0, "its metadata does not match " + meta);
@@ -104,13 +125,7 @@ public final class SnapshotDraft {
       throw new CorruptSnapshotException(name, 0, "its header does not match its list of files");
     }
     scan.checkAll();
-    closed = true;
-    try {
-      file.close();
-      snapshots.install(name, meta, scan.sizeBytes(), files, space);
-    } finally {
-      snapshots.closed(this);
-    }
+    return scan.sizeBytes();
   }
 
   /** Deletes the file, unless it was committed. */

@@ -115,7 +115,8 @@ public final class SnapshotReceiver implements Closeable {
    *
    * @throws IllegalStateException if bytes are missing
    * @throws CorruptSnapshotException if the file is corrupt; the transfer must be restarted
-   * @throws IOException if an I/O error occurs; the snapshot may or may not be present after a
+   * @throws dev.balsa.log.ReadBackException if the file cannot be read to verify it
+   * @throws IOException if another I/O error occurs; the snapshot may or may not be present after a
    *     restart
    */
   public void commit() throws IOException {

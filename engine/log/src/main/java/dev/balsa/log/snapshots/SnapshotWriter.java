@@ -84,7 +84,8 @@ public final class SnapshotWriter extends OutputStream {
    *
    * @throws DiskFullException see {@link #write(byte[], int, int)}
    * @throws CorruptSnapshotException if verification fails; the snapshot does not take effect
-   * @throws IOException if an I/O error occurs; the snapshot may or may not be present after a
+   * @throws dev.balsa.log.ReadBackException if the file cannot be read to verify it
+   * @throws IOException if another I/O error occurs; the snapshot may or may not be present after a
    *     restart
    */
   public void commit() throws IOException {

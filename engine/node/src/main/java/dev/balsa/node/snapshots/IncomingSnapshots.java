@@ -4,6 +4,7 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.DiskFullException;
+import dev.balsa.log.ReadBackException;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.Snapshots;
 import dev.balsa.node.NodeEvent;
@@ -184,11 +185,15 @@ final class IncomingSnapshots {
       discards = 0;
       ended(current, into, true);
       return durable(current);
-    } catch (CorruptSnapshotException corrupt) {
+    } catch (CorruptSnapshotException | ReadBackException e) {
+      String reason =
+          e instanceof CorruptSnapshotException corrupt
+              ? corrupt.file() + ": " + corrupt.why()
+              : e.getMessage();
       LOGGER.log(
           System.Logger.Level.WARNING,
-          "discarded the snapshot of entry %d from member %d: %s: %s"
-              .formatted(index, current.from(), corrupt.file(), corrupt.why()));
+          "discarded the snapshot of entry %d from member %d: %s"
+              .formatted(index, current.from(), reason));
       ended(current, into, false);
       // If it keeps happening, this member's disk is probably at fault.
       if (++discards % DISCARDS_PER_RETRY == 0) {

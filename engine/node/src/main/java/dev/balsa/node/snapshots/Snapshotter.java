@@ -6,6 +6,7 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.DiskFullException;
+import dev.balsa.log.ReadBackException;
 import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.FileList;
 import dev.balsa.log.files.FileRecheck;
@@ -279,11 +280,14 @@ public final class Snapshotter implements Agent {
         long discard = log.discardableIndex(take.meta().index(), take.keptBytes());
         consensus.add(new ConsensusMessage.Done(new Event.SnapshotTaken(take.meta(), discard)));
       }
-    } catch (DiskFullException full) {
-      failure = RequestErrors.noSpaceForSnapshot();
-      LOGGER.log(
-          System.Logger.Level.WARNING,
-          "cannot take a snapshot of entry " + take.meta().index() + ": " + full.getMessage());
+    } catch (DiskFullException | ReadBackException e) {
+      String message =
+          "cannot take a snapshot of entry " + take.meta().index() + ": " + e.getMessage();
+      failure =
+          e instanceof DiskFullException
+              ? RequestErrors.noSpaceForSnapshot()
+              : new NotDone(NotDone.Reason.REJECTED, message);
+      LOGGER.log(System.Logger.Level.WARNING, message);
     } finally {
       respond(take, failure);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.Configuration;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
@@ -13,6 +14,7 @@ import dev.balsa.log.LogSettings;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.node.FaultyDisk;
+import dev.balsa.node.ListMachine;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.RecordingTransport;
 import dev.balsa.node.ScrubLimits;
@@ -20,11 +22,14 @@ import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.snapshots.Scrubber;
 import dev.balsa.node.snapshots.SnapshotMember;
 import dev.balsa.node.snapshots.Snapshotter;
+import dev.balsa.node.turns.ApplierMessage;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.Mailboxes;
 import dev.balsa.node.turns.NodeContext;
+import dev.balsa.node.turns.NodeRequest;
 import dev.balsa.node.turns.Observers;
+import dev.balsa.node.turns.Quota;
 import dev.balsa.node.turns.SnapshotterMessage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -148,5 +153,71 @@ class FailedReadsTest {
     mailboxes.logWriter().add(new Effect.ReadLog(2, 1, 1));
     writer.doWork();
     return ((Event.LogRead) member.events().getLast()).entries();
+  }
+
+  @Test
+  void failedReadBackEndsOnlyTheSnapshot() {
+    disk.readsFail = true;
+    member.take(SnapshotMember.meta(7), new byte[100]);
+    assertThat(log.snapshots().newest()).isEqualTo(SnapshotMember.meta(5));
+
+    disk.readsFail = false;
+    member.take(SnapshotMember.meta(7), new byte[100]);
+    assertThat(log.snapshots().newest()).isEqualTo(SnapshotMember.meta(7));
+  }
+
+  @Test
+  void applierRetriesAReadUntilItHasFailedForAMinute() {
+    Applier applier = newApplier();
+    mailboxes.applier().add(new ApplierMessage.Committed(10));
+    failReadsForAMinute(applier);
+    disk.readsFail = false;
+    nowNanos += 10 * SECOND;
+    while (applier.doWork() > 0) {}
+    assertThat(applier.appliedIndex()).isEqualTo(10);
+    assertThat(applier.repairStatus()).isNull();
+
+    mailboxes.applier().add(new ApplierMessage.Committed(20));
+    failReadsForAMinute(applier);
+    assertThatThrownBy(() -> failReadsForAMinute(applier))
+        .hasMessageContaining("cannot read entry 11: Input/output error");
+  }
+
+  private void failReadsForAMinute(Applier applier) {
+    disk.readsFail = true;
+    for (int second = 0; second < 60; second++) {
+      nowNanos += SECOND;
+      applier.doWork();
+      assertThat(applier.hasWork()).isFalse();
+    }
+  }
+
+  /** The core ignores a snapshot that arrives during an election, but the applier restores it. */
+  @Test
+  void applierThatIsAheadOfTheCoreReportsNoSnapshot() {
+    Applier applier = newApplier();
+    mailboxes.applier().add(new ApplierMessage.Restore(SnapshotMember.meta(3)));
+    mailboxes.applier().add(new NodeRequest.TakeSnapshot(true, Long.MAX_VALUE, new Quota(1)));
+    applier.doWork();
+    member.turn();
+    assertThat(applier.appliedIndex()).isEqualTo(5);
+    assertThat(member.events()).isEmpty();
+
+    mailboxes.applier().add(new ApplierMessage.Committed(5));
+    applier.doWork();
+    member.turn();
+    assertThat(member.events()).containsExactly(new Event.SnapshotTaken(SnapshotMember.meta(5), 5));
+  }
+
+  private Applier newApplier() {
+    return new Applier(
+        NodeSettings.of(1, new Configuration(List.of(1L)), 7),
+        null,
+        log,
+        new ListMachine(),
+        () -> {
+          throw new AssertionError("only a repair needs the core's status");
+        },
+        context);
   }
 }
