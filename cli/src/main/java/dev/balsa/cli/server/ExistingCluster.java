@@ -149,10 +149,14 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
             + hex
             + " has already been bootstrapped, but this data directory is empty. Check "
             + "--data-dir. If its data is lost, "
-            + (MemberId.isReplaceable(id) ? "start it with --rejoin, or " : "")
-            + "run 'etcdctl member remove "
-            + hex
-            + "' and 'etcdctl member add', and start it with --initial-cluster-state existing.");
+            + (MemberId.isReplaceable(id)
+                ? "start it with --rejoin, or run 'etcdctl member remove "
+                    + hex
+                    + "' and 'etcdctl member add'"
+                : "it cannot rejoin, like any member from 'etcdctl member add': run 'balsa member remove "
+                    + id
+                    + "' and 'balsa member add'")
+            + ", and start it with --initial-cluster-state existing.");
   }
 
   private static MemberIdentity identity(ClusterDescription cluster, long id, boolean joins) {

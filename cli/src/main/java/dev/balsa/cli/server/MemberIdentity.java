@@ -1,6 +1,8 @@
 package dev.balsa.cli.server;
 
 import dev.balsa.Member;
+import dev.balsa.cli.output.Failure;
+import dev.balsa.cli.output.Faq;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.internal.backup.QuorumRecovery;
@@ -12,6 +14,7 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.directory.StoredMember;
 import dev.balsa.net.Security;
 import dev.balsa.node.Build;
+import dev.balsa.server.ExitCode;
 import dev.balsa.server.cluster.MemberUrl;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -39,11 +42,14 @@ record MemberIdentity(
     StoredMember stored = stored(flags);
     if (stored == null) {
       if (flags.isOn(Flag.FORCE_NEW_CLUSTER)) {
-        ServerLog.warn(
-            Flag.FORCE_NEW_CLUSTER
-                + " found no data in "
-                + flags.memberDirectory()
-                + "; starting with an empty store");
+        throw noData(flags, Flag.FORCE_NEW_CLUSTER, "To start an empty cluster, omit the flag.");
+      }
+      if (flags.isOn(Flag.REJOIN) && others(flags).isEmpty()) {
+        throw noData(
+            flags,
+            Flag.REJOIN,
+            "If the data is lost, list the other members in --initial-cluster, or restore a"
+                + " backup if there are none.");
       }
       return first(flags, security);
     }
@@ -87,12 +93,25 @@ record MemberIdentity(
         name, number, members, stored.initialVoters().isEmpty(), stored.aliases());
   }
 
+  /** Returns the error for a recovery that would otherwise serve an empty store. */
+  private static Failure noData(Flags flags, Flag flag, String advice) {
+    return new Failure(
+        ExitCode.USAGE,
+        Faq.DIRECTORY,
+        "%s found no data in %s. Check --data-dir, and that its volume is mounted. %s"
+            .formatted(flag, flags.dataDirectory().toAbsolutePath().normalize(), advice),
+        null);
+  }
+
   private static @Nullable StoredMember stored(Flags flags) {
     try {
       return StoredMember.at(flags.memberDirectory(), Build.current().highestLevel());
     } catch (DataDirectoryException e) {
       BalsaStartException.Kind kind = MemberAssembly.kind(e);
-      if (kind == BalsaStartException.Kind.CORRUPT && flags.isOn(Flag.REJOIN)) {
+      if (kind == BalsaStartException.Kind.CORRUPT
+          && flags.isOn(Flag.REJOIN)
+          && !flags.isOn(Flag.FORCE_NEW_CLUSTER)
+          && !others(flags).isEmpty()) {
         return null;
       }
       throw new BalsaStartException(kind, String.valueOf(e.getMessage()), e);
@@ -108,11 +127,7 @@ record MemberIdentity(
     }
     String name = flags.text(Flag.NAME);
     List<MemberUrl> advertised = advertised(flags);
-    String list = flags.text(Flag.INITIAL_CLUSTER);
-    InitialCluster initial =
-        list.isEmpty() || list.equals("default=" + Flag.LISTEN_PEER_URLS.defaultValue)
-            ? new InitialCluster(new TreeMap<>(Map.of(name, advertised)))
-            : InitialCluster.parse(list);
+    InitialCluster initial = initial(flags);
     long number = initial.number(name);
     boolean isTls = security instanceof Security.Tls;
     if (initial.urls().size() > 1
@@ -133,12 +148,7 @@ record MemberIdentity(
               + advertised
               + "; correct one of them");
     }
-    List<MemberUrl> others =
-        initial.urls().values().stream()
-            .filter(urls -> !urls.equals(own))
-            .map(List::getFirst)
-            .toList();
-    ExistingCluster existing = new ExistingCluster(others, own, security);
+    ExistingCluster existing = new ExistingCluster(others(flags), own, security);
     MemberIdentity former = flags.isOn(Flag.REJOIN) ? existing.formerIdentity() : null;
     if (former != null) {
       return former;
@@ -150,6 +160,20 @@ record MemberIdentity(
     String clusterName = InitialCluster.clusterName(etcdIds);
     existing.requireNotBootstrapped(MemberConfig.id(clusterName));
     return new MemberIdentity(clusterName, number, initial.members(), false, etcdIds);
+  }
+
+  private static InitialCluster initial(Flags flags) {
+    String list = flags.text(Flag.INITIAL_CLUSTER);
+    return list.isEmpty() || list.equals("default=" + Flag.LISTEN_PEER_URLS.defaultValue)
+        ? new InitialCluster(new TreeMap<>(Map.of(flags.text(Flag.NAME), advertised(flags))))
+        : InitialCluster.parse(list);
+  }
+
+  /** Returns the first peer URL of each other member in {@code --initial-cluster}. */
+  static List<MemberUrl> others(Flags flags) {
+    Map<String, List<MemberUrl>> urls = initial(flags).urls();
+    List<MemberUrl> own = urls.get(flags.text(Flag.NAME));
+    return urls.values().stream().filter(each -> !each.equals(own)).map(List::getFirst).toList();
   }
 
   /** Returns whether two URLs may name one port. A new pod's name is often not yet resolvable. */

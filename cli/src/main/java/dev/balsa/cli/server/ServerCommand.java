@@ -140,7 +140,7 @@ public final class ServerCommand implements Callable<Integer> {
       throw stopped;
     } catch (BalsaStartException failed) {
       // Scripts replace a member that logs this level, so no other failure may use it.
-      if (failed.kind() == Kind.FENCED || failed.kind() == Kind.CORRUPT) {
+      if (isDataLoss(failed)) {
         log.fatal("this member cannot continue with the data in " + flags.dataDirectory());
       }
       throw failed;
@@ -151,13 +151,32 @@ public final class ServerCommand implements Callable<Integer> {
 
   private static void serve(Flags flags, ServerLog log, ServerConfig config)
       throws IOException, InterruptedException {
+    ExistingCluster peers = ExistingCluster.of(config);
+    MemberIdentity former;
     try {
-      Server.run(config, new ServerProcess(flags, log, ExistingCluster.of(config)));
+      Server.run(config, new ServerProcess(flags, log, peers));
+      return;
     } catch (ServerProcess.ClusterFoundException found) {
-      ServerLog.warn(
-          "this member has run before and lost its data; restarting to join as its replacement");
-      DataDirectory.setAside(flags.memberDirectory());
-      serve(flags, log, ServerFlags.config(flags, found.identity));
+      former = found.identity;
+    } catch (BalsaStartException failed) {
+      // A member that began alone has stored no peers, so only the flags name the later ones.
+      former =
+          flags.isOn(Flag.REJOIN) && isDataLoss(failed) && peers.others().isEmpty()
+              ? new ExistingCluster(MemberIdentity.others(flags), peers.own(), peers.security())
+                  .formerIdentity()
+              : null;
+      if (former == null || former.members().size() == 1) {
+        throw failed;
+      }
+      ServerLog.warn(String.valueOf(failed.getMessage()));
     }
+    ServerLog.warn(
+        "this member has run before and lost its data; restarting to join as its replacement");
+    DataDirectory.setAside(flags.memberDirectory());
+    serve(flags, log, ServerFlags.config(flags, former));
+  }
+
+  private static boolean isDataLoss(BalsaStartException failure) {
+    return failure.kind() == Kind.FENCED || failure.kind() == Kind.CORRUPT;
   }
 }

@@ -167,7 +167,7 @@ class EtcdClusterTest {
         () -> a.members().stream().noneMatch(each -> each.getName().isEmpty()));
     String empty = "--data-dir=" + directory.resolve("empty");
     assertThatThrownBy(() -> b.start(EXISTING, initialCluster(a, b), "--rejoin", empty))
-        .hasMessageContaining("etcdctl member remove")
+        .hasMessageFindingMatch("cannot rejoin.*balsa member remove [0-9]{14}")
         .hasMessageNotContaining("--rejoin");
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Member;
 import dev.balsa.cli.Run;
+import dev.balsa.cli.output.Failure;
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.table.TableSettings;
@@ -91,6 +92,20 @@ class EtcdDirectoryTest {
     assertThat(verify.err()).contains(table.fileName(), "does not match its checksum");
     assertThatThrownBy(() -> config("plain", "--force-new-cluster"))
         .hasMessageContaining(table.fileName());
+  }
+
+  @Test
+  void recoveryDoesNotTakeALostIdentityForAnEmptyDirectory() throws Exception {
+    config("plain", "--name=default");
+    Files.delete(root.resolve("plain/member/identity.a"));
+    Files.delete(root.resolve("plain/member/identity.b"));
+    String data = "--data-dir=" + root.resolve("plain");
+    String two = "--initial-cluster=default=http://localhost:2380,b=http://127.0.0.1:1";
+    for (List<String> line :
+        List.of(List.of(data, "--rejoin"), List.of(data, two, "--rejoin", "--force-new-cluster"))) {
+      assertThatThrownBy(() -> ServerFlags.config(Flags.of(line, Map.of())))
+          .satisfies(e -> assertThat(Failure.of(e).code()).isEqualTo(ExitCode.CORRUPT));
+    }
   }
 
   @ParameterizedTest

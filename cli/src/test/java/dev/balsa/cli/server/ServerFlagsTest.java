@@ -2,7 +2,9 @@ package dev.balsa.cli.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.cli.output.Failure;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.AutoCompaction;
@@ -11,6 +13,7 @@ import dev.balsa.node.Build;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.server.Advertisement;
+import dev.balsa.server.ExitCode;
 import dev.balsa.server.ServerConfig;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.config.ServiceSettings;
@@ -23,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServerFlagsTest {
   @TempDir Path directory;
@@ -61,7 +65,7 @@ class ServerFlagsTest {
   @Test
   void flagsBecomeSettings() throws Exception {
     String line =
-        "--rejoin --election-timeout 900 --client-rate 50 --client-bytes 1MiB"
+        "--election-timeout 900 --client-rate 50 --client-bytes 1MiB"
             + " --scrub-rate 8MiB --scrub-every 90.5 --quota-backend-bytes 16MiB"
             + " --store-memory-bytes 0 --store-cache-bytes 1MiB --quota-memory-bytes 2MiB"
             + " --auto-compaction-retention 1h --keep-history --enable-events";
@@ -70,7 +74,7 @@ class ServerFlagsTest {
     assertThat(config.cluster().part())
         .isEqualTo(
             new MemberConfig.Part(
-                false, true, List.of(), Build.current(), List.of(0x8e9e05c52164694dL), null));
+                false, false, List.of(), Build.current(), List.of(0x8e9e05c52164694dL), null));
     assertThat(member.consensus().electionTimeoutMillis()).isEqualTo(900);
     assertThat(member.scrub()).isEqualTo(new ScrubLimits(8 << 20, 90_500));
     assertThat(member.store().storeBytesMax()).isEqualTo(16 << 20);
@@ -83,6 +87,24 @@ class ServerFlagsTest {
     assertThat(config.settings().rates())
         .isEqualTo(RateLimits.DEFAULT.withRequests(50, 100).withBytes(1 << 20, 2 << 20));
     assertThat(config.settings().services().events()).isEqualTo(ServiceSettings.Events.ENABLED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--force-new-cluster",
+        "--rejoin",
+        "--rejoin --initial-cluster=a=http://localhost:2380"
+      })
+  void recoveryNeverStartsAnEmptyCluster(String line) throws Exception {
+    String flag = words(line).getFirst();
+    assertThatThrownBy(() -> config(line))
+        .hasMessageContainingAll(flag + " found no data in " + data(), "--data-dir")
+        .satisfies(e -> assertThat(Failure.of(e).code()).isEqualTo(ExitCode.USAGE));
+    assertThat(directory).isEmptyDirectory();
+
+    Files.createDirectories(Path.of(data(), "member"));
+    assertThatThrownBy(() -> config(line)).hasMessageContaining(flag + " found no data");
   }
 
   @Test
@@ -110,10 +132,12 @@ class ServerFlagsTest {
 
   @Test
   void variablesAndTheConfigurationFileSetEveryFlag() throws Exception {
+    String members = "a=http://127.0.0.1:1,b=http://127.0.0.1:2";
     Path file =
         Files.writeString(
             directory.resolve("balsa.yml"),
-            "name: b\nlisten-peer-urls: http://127.0.0.1:2\nrejoin: true\ndata-dir: " + data());
+            "name: b\nlisten-peer-urls: http://127.0.0.1:2\nrejoin: true\ninitial-cluster: %s\ndata-dir: %s"
+                .formatted(members, data()));
     ServerConfig fromVariables =
         config(
             "",
@@ -122,6 +146,8 @@ class ServerFlagsTest {
                 "b",
                 "ETCD_LISTEN_PEER_URLS",
                 "http://127.0.0.1:2",
+                "ETCD_INITIAL_CLUSTER",
+                members,
                 "BALSA_REJOIN",
                 "true",
                 "BALSA_DATA_DIR",

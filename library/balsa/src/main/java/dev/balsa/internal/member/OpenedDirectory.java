@@ -49,8 +49,9 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
         throw new BalsaStartException(
             lost.kind(),
             lost.getMessage()
-                + " This member cannot rejoin automatically: remove it from the cluster, delete its data,"
-                + " and add a new member.",
+                + (" This member cannot rejoin, because its number is above %d: run 'balsa member remove %d',"
+                        + " delete %s, and add it again with 'balsa member add'.")
+                    .formatted(MemberId.NUMBER_MAX, member, path),
             lost);
       }
       String text =
