@@ -23,11 +23,13 @@ import org.springframework.web.bind.annotation.RestController;
 @EnableScheduling
 @RestController
 public class Invoices {
+  private final Balsa balsa;
   private final DistributedLock lock;
   private final DistributedCounter numbers;
   private final Path ledger;
 
   Invoices(Balsa balsa, @Value("${ledger}") String ledger) {
+    this.balsa = balsa;
     this.lock = balsa.lock("ledger");
     this.numbers = balsa.counter("invoices");
     this.ledger = Path.of(ledger);
@@ -41,10 +43,17 @@ public class Invoices {
   long create() throws IOException, InterruptedException {
     try (Hold hold = lock.acquire()) {
       write(hold, "begin invoice");
-      long number = numbers.addAndGet(1);
+      long number = nextNumber(hold);
       write(hold, "end invoice " + number);
       return number;
     }
+  }
+
+  long nextNumber(Hold hold) {
+    return balsa.transaction(tx -> {
+      tx.require(hold); // fails if the lock has passed to another instance
+      return numbers.within(tx).addAndGet(1);
+    });
   }
 
   @Scheduled(initialDelay = 5000, fixedDelay = 5000)
