@@ -2,6 +2,7 @@ package dev.balsa.lab;
 
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.lab.check.NodeView;
+import dev.balsa.lab.mirror.DirectorySettings;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.ProcessRecord;
 import dev.balsa.lab.process.ProcessRegistry;
@@ -42,12 +43,19 @@ final class DirectoryCommands {
   @Command(
       name = "reset",
       mixinStandardHelpOptions = true,
-      description = "Deletes the nodes' files from the lab directory. Stop all nodes first.")
+      description = {
+        "Deletes the nodes' files from the lab directory. Stop all nodes first.",
+        "The next cluster has 3 nodes. The directory keeps its ports, student and course."
+      })
   static final class Reset implements Callable<Integer> {
     @Mixin private LabOptions options = new LabOptions();
 
     @Override
     public Integer call() {
+      if (Files.notExists(options.chosenDirectory())) {
+        System.out.println("Nothing to delete: " + options.chosenDirectory() + " does not exist.");
+        return ExitCode.DONE.number();
+      }
       if (!Files.isDirectory(options.chosenDirectory().resolve(Layout.HIDDEN))) {
         System.err.println(options.chosenDirectory() + " is not a lab directory.");
         return ExitCode.USAGE.number();
@@ -58,9 +66,11 @@ final class DirectoryCommands {
           System.err.println(running(alive.getFirst()));
           return ExitCode.SECOND_COPY.number();
         }
+        int size = DirectorySettings.DEFAULT.size();
         List<String> deleted =
-            Directory.clear(options.settings(null).layout(options.chosenDirectory()));
+            Directory.clear(options.settings(size).layout(options.chosenDirectory()));
         System.out.println("Deleted: " + deleted);
+        System.out.println("The next cluster has " + size + " nodes.");
         return ExitCode.DONE.number();
       });
     }
@@ -173,7 +183,7 @@ final class DirectoryCommands {
 
     @Option(
         names = "--size",
-        description = "Number of nodes (default: as set by 'lab init', otherwise 3).")
+        description = "Number of nodes (default: as saved in the lab directory, otherwise 3).")
     private @Nullable Integer size;
 
     @Override

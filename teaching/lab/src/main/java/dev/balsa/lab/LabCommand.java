@@ -148,7 +148,8 @@ public final class LabCommand implements Callable<Integer> {
       @Mixin LabOptions watchOptions,
       @Option(
               names = "--size",
-              description = "Number of nodes (default: as set by 'lab init', otherwise 3).")
+              description =
+                  "Number of nodes (default: as saved in the lab directory, otherwise 3).")
           @Nullable Integer size) {
     if (!Terminal.present()) {
       System.err.println(

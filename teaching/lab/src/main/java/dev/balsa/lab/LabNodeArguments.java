@@ -27,7 +27,8 @@ public final class LabNodeArguments {
   @Option(
       names = "--size",
       paramLabel = "N",
-      description = "Number of nodes, 1 to 9 (default: as set by 'lab init', otherwise 3).")
+      description =
+          "Number of nodes, 1 to 9 (default: as saved in the lab directory, otherwise 3).")
   public @Nullable Integer size;
 
   @Option(
@@ -35,7 +36,7 @@ public final class LabNodeArguments {
       paramLabel = "PORT",
       description =
           "Node K listens for peers on PORT+K-1 and for clients on that port + 1000"
-              + " (default: as set by 'lab init', otherwise 8000).")
+              + " (default: as saved in the lab directory, otherwise 8000).")
   public @Nullable Integer basePort;
 
   @Option(

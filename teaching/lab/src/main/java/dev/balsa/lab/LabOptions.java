@@ -21,7 +21,7 @@ final class LabOptions {
       paramLabel = "PORT",
       description =
           "Node K listens for peers on PORT+K-1 and for clients on that port + 1000"
-              + " (default: as set by 'lab init', otherwise 8000).")
+              + " (default: as saved in the lab directory, otherwise 8000).")
   @Nullable Integer basePort;
 
   @Option(

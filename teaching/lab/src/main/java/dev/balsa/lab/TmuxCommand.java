@@ -49,7 +49,7 @@ final class TmuxCommand implements Callable<Integer> {
 
   @Option(
       names = "--size",
-      description = "Number of nodes (default: as set by 'lab init', otherwise 3).")
+      description = "Number of nodes (default: as saved in the lab directory, otherwise 3).")
   private @Nullable Integer size;
 
   @Option(

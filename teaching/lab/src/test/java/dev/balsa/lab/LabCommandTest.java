@@ -60,9 +60,23 @@ class LabCommandTest {
     assertThat(lab("explain", "--dir", dir, "--node", "5", "--size", "4"))
         .isEqualTo(ExitCode.USAGE.number());
     assertThat(DirectorySettings.read(directory)).isEqualTo(settings);
+  }
 
-    assertThat(lab("reset", "--dir", dir)).isZero();
-    assertThat(directory.resolve("node5_CUSTOMLOG.log")).isEmptyFile();
+  @Test
+  void resetReturnsToThreeNodesAndKeepsThePorts() throws IOException {
+    assertThat(lab("init", "--dir", dir(), "--size", "5", "--base-port", "18000")).isZero();
+
+    assertThat(lab("reset", "--dir", dir())).isZero();
+
+    assertThat(DirectorySettings.read(Path.of(dir()))).isEqualTo(new DirectorySettings(3, 18_000));
+    assertThat(Path.of(dir(), "node3_CUSTOMLOG.log")).isEmptyFile();
+    assertThat(Path.of(dir(), "node4_CUSTOMLOG.log")).doesNotExist();
+  }
+
+  @Test
+  void resetSucceedsBeforeTheFirstRun() {
+    assertThat(lab("reset", "--dir", dir())).isZero();
+    assertThat(directory).isEmptyDirectory();
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.balsa.lab.script;
 
 import dev.balsa.faults.FileTrees;
 import dev.balsa.lab.mirror.ConsoleWording;
+import dev.balsa.lab.mirror.DirectorySettings;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.page.Recording;
 import dev.balsa.lab.process.ProcessRecord;
@@ -17,7 +18,8 @@ public final class Directory {
   private Directory() {}
 
   /**
-   * Deletes the nodes' files from a directory and creates empty console logs.
+   * Prepares a directory for a new cluster: deletes the nodes' files, creates empty console logs,
+   * and saves the layout's number of nodes, so that later commands address the same cluster.
    *
    * @return the names of the deleted files
    * @throws IOException if a node of the directory is running, in which case nothing is deleted
@@ -50,6 +52,7 @@ public final class Directory {
     for (long node : layout.nodes()) {
       Files.createFile(layout.customLog(node));
     }
+    DirectorySettings.read(layout.directory()).with(layout.size(), null).write(layout.directory());
     return deleted;
   }
 

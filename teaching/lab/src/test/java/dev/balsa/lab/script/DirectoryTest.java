@@ -3,6 +3,7 @@ package dev.balsa.lab.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.lab.mirror.DirectorySettings;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.ProcessRegistry;
 import java.nio.file.Files;
@@ -34,6 +35,13 @@ class DirectoryTest {
     for (long node : layout.nodes()) {
       assertThat(layout.customLog(node)).isEmptyFile();
     }
+  }
+
+  @Test
+  void savesTheSizeOfTheNewCluster() throws Exception {
+    new DirectorySettings(5, 18_000).write(directory);
+    Directory.clear(new Layout(directory, 3, 8000));
+    assertThat(DirectorySettings.read(directory)).isEqualTo(new DirectorySettings(3, 18_000));
   }
 
   @Test
