@@ -23,6 +23,7 @@ final class DocTest {
   private static final Path ROOT = Sources.root();
   private static final Pattern RELATIVE_LINK =
       Pattern.compile("\\]\\((?![a-z][a-z0-9+.-]*:)([^()\\s#]+)[^()\\n]*\\)");
+  private static final Pattern IMAGE = Pattern.compile("<img src=\"(\\.\\./[^\"]+)\"");
   private static final Pattern CODE = Pattern.compile("(?ms)^\\s*```.*?^\\s*```\\s*?$|`[^`\\n]+`");
   private static final Pattern TEST = Pattern.compile("`(?:\\w+ )?([A-Z]\\w*Test)\\b");
   private static final Path DESIGN = ROOT.resolve("docs/design");
@@ -44,11 +45,13 @@ final class DocTest {
     String text =
         """
         [a](../README.md#top) ![b](no/c.svg "title") [c](https://example.org) [d](#here) `m[i](j)`
+        <img src="../no/e.png" width="1">
         ```
         x[i](nowhere)
         ```
         """;
-    assertThat(brokenLinks(ROOT.resolve("docs/a.md"), text)).containsExactly("no/c.svg");
+    assertThat(brokenLinks(ROOT.resolve("docs/a.md"), text))
+        .containsExactly("no/c.svg", "../no/e.png");
   }
 
   @Test
@@ -144,9 +147,9 @@ final class DocTest {
   }
 
   private static List<String> brokenLinks(Path page, String text) {
-    return RELATIVE_LINK
-        .matcher(CODE.matcher(text).replaceAll(""))
-        .results()
+    String prose = CODE.matcher(text).replaceAll("");
+    return Stream.of(RELATIVE_LINK, IMAGE)
+        .flatMap(pattern -> pattern.matcher(prose).results())
         .map(link -> link.group(1))
         .filter(link -> !Files.exists(page.resolveSibling(link)))
         .toList();
