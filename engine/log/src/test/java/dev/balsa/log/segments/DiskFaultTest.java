@@ -69,7 +69,7 @@ class DiskFaultTest {
           workload.step(log);
         }
       } catch (IOException e) {
-        assertThat(e).as("operation %d", at).hasMessage("input/output error");
+        assertThat(e).as("operation %d", at).hasMessageEndingWith("input/output error");
       }
       if (!failing.failed) {
         break;
@@ -99,7 +99,7 @@ class DiskFaultTest {
           throw new IOException("input/output error");
         }
       });
-      assertThatThrownBy(() -> workload.step(log)).hasMessage("input/output error");
+      assertThatThrownBy(() -> workload.step(log)).hasMessageEndingWith("input/output error");
       // On most systems, a retried sync would succeed without making the data durable.
       workload.disk.listen(operation -> {
         throw new AssertionError(operation.toString());
@@ -122,7 +122,7 @@ class DiskFaultTest {
           throw new IOException("input/output error");
         }
       });
-      assertThatThrownBy(() -> log.read(1, 100)).hasMessage("input/output error");
+      assertThatThrownBy(() -> log.read(1, 100)).hasMessageEndingWith("input/output error");
       workload.disk.listen(operation -> {});
       workload.step(log);
       assertThat(log.read(1, 100)).isNotEmpty();

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests certificate verification in each role, using in-memory handshakes. */
+@SystemTest // hundreds of handshakes take too long for the quick tier
 class VerificationTest {
   private static final Certificates.Watcher SILENT =
       new Certificates.Watcher() {
