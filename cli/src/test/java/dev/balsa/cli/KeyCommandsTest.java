@@ -76,8 +76,8 @@ class KeyCommandsTest {
     assertThat(run.out()).isEqualTo("v\n");
     assertThat(run.err())
         .matches(
-            "May be stale: this member had applied up to entry \\d+, was 0 entries "
-                + "behind, and last had contact with the leader 0 ms ago.\n");
+            "May be stale: this member had applied up to entry \\d+ "
+                + "and last had contact with the leader 0 ms ago.\n");
   }
 
   @Test

@@ -149,7 +149,9 @@ public final class ImportCommand implements Callable<Integer> {
           view.revision(),
           result.hashKv(),
           view.stateHash());
-      out.printf("The data uses %s bytes of --quota-backend-bytes.%n", view.sizeBytes());
+      out.printf(
+          "The data uses %s bytes of the store's quota (--quota-backend-bytes).%n",
+          view.sizeBytes());
       out.println(target.next(member));
     }
     return ExitCode.DONE.number();

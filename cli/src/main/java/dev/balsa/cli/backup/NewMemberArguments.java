@@ -211,7 +211,6 @@ final class NewMemberArguments {
             id == null ? "" : " Its cluster is named '" + clusterName() + "' (--cluster).",
             member.voters().size() == 1
                 ? "Start it with this directory."
-                : "Create the other members' directories from the same data, then start "
-                    + "all members.");
+                : "Start the members when each has a directory from the same data.");
   }
 }

@@ -98,9 +98,8 @@ public final class GetCommand implements Callable<Integer> {
   private static String age(Staleness age) {
     return "May be stale: this member had applied up to entry "
         + age.appliedIndex()
-        + ", was "
-        + age.commitLag()
-        + " entries behind, and "
+        + (age.commitLag() > 0 ? ", was at least " + age.commitLag() + " entries behind," : "")
+        + " and "
         + (age.ageMillis() < 0
             ? "has never had contact with a leader."
             : "last had contact with the leader " + age.ageMillis() + " ms ago.");

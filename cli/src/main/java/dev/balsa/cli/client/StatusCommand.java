@@ -25,7 +25,10 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Shows each member's ID, role, leader, progress and version.",
-      "LEVEL is the cluster level. If a member supports a higher one, see 'balsa upgrade'."
+      "LAST, COMMIT and APPLIED are the latest log entry that the member has stored, knows to be"
+          + " committed, and has applied. HEARD is the time since the leader's last message. A"
+          + " pre-candidate has no leader, and is asking whether it could win an election.",
+      "LEVEL is the cluster level, the version of its formats. If a member supports a higher one, see 'balsa upgrade'."
     },
     footer = {
       "",

@@ -183,6 +183,9 @@ class EtcdClusterTest {
     remove(a, absent);
     b.ready();
     assertThat(b.http("GET /readyz")).contains(" 200 ");
+    assertThat(a.http("GET /metrics"))
+        .as("a removed member is not reported as unreachable")
+        .containsOnlyOnce("balsa_peer_connected{");
   }
 
   @Test

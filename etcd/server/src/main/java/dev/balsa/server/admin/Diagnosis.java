@@ -139,7 +139,8 @@ final class Diagnosis {
               + members.electorate().stream().filter(this::mayBeReachable).count()
               + " of "
               + members.electorate().size()
-              + " voters, including itself, but a majority is required.");
+              + " voters, including itself, but a majority is required. Start the others. If their"
+              + " data is lost, see: balsa faq the-cluster-is-unavailable");
     }
     for (PeerConnectionStatus link : links) {
       if (!members.votes(link.member()) || mayBeReachable(link.member())) {

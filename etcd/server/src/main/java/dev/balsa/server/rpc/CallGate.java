@@ -215,7 +215,7 @@ public final class CallGate implements Interceptor, AutoCloseable {
       if (wasAvailable && loaded) {
         String reason =
             state == State.STALLED ? "does not apply entries; check its disk" : "has no leader";
-        LOG.log(Level.WARNING, "redirecting clients, because this member " + reason);
+        LOG.log(Level.WARNING, "telling clients to use other members, because this one " + reason);
       }
       needingLeader.forEach(call -> move(call, state));
     }

@@ -1,6 +1,7 @@
 package dev.balsa.server.rpc;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.Configuration;
 import dev.balsa.internal.machine.MachineCommand;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.Commands;
@@ -110,12 +111,23 @@ public record ServedMember(
         member.sessions(),
         member::checkCommand,
         member.memberSettings().store(),
-        () -> member.transport().status().values(),
+        () -> links(member),
         events,
         member.transport()::calls,
         member.transport()::pollCertificates,
         () -> Optional.ofNullable(member.snapshotProblem()),
         new EtcdIds(member.identity().clusterId(), member.aliases()),
         member.key(Bytes.utf8("/machine/")));
+  }
+
+  /** Omits former members, whose addresses the transport keeps to tell them of their removal. */
+  private static List<PeerConnectionStatus> links(EmbeddedMember member) {
+    Configuration members = member.raftNode().coreStatus().configuration().configuration();
+    return member.transport().status().values().stream()
+        .filter(link ->
+            members.isNone()
+                || members.isMember(link.member())
+                || link.state() == PeerConnectionStatus.State.CONNECTED)
+        .toList();
   }
 }

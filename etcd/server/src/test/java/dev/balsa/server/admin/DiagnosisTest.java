@@ -87,7 +87,8 @@ class DiagnosisTest {
                 List.of(link(2, false), link(3, false))))
         .containsExactly(
             "There is no leader: this member can reach 1 of 3 voters, including "
-                + "itself, but a majority is required.",
+                + "itself, but a majority is required. Start the others. If their data is lost, see:"
+                + " balsa faq the-cluster-is-unavailable",
             "Member 2 at host2:8000 is not connected: connection refused.",
             "Member 3 at host3:8000 is not connected: connection refused.");
   }

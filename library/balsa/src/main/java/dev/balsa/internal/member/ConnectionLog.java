@@ -133,7 +133,9 @@ final class ConnectionLog implements NetListener {
         rejected.byPeer()
             ? other + " rejected member " + self
             : "member " + self + " rejected " + other;
-    if (rejected.direction() == Direction.INBOUND
+    if (rejected.reason() == RejectionReason.TIMEOUT && !rejected.byPeer()) {
+      who = other + " may be paused or overloaded";
+    } else if (rejected.direction() == Direction.INBOUND
         && rejected.reason() == RejectionReason.NOT_TRUSTED) {
       // Operators search for etcd's words.
       who = "rejected connection on peer endpoint: " + who;
