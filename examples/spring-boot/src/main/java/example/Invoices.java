@@ -16,6 +16,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Numbers invoices, and records them in a ledger that one instance at a time may write. */
@@ -40,9 +41,11 @@ public class Invoices {
   }
 
   @PostMapping("/invoices")
-  long create() throws IOException, InterruptedException {
+  long create(@RequestParam(defaultValue = "0") long delay)
+      throws IOException, InterruptedException {
     try (Hold hold = lock.acquire()) {
       write(hold, "begin invoice");
+      Thread.sleep(delay); // milliseconds in which you can pause the instance
       long number = nextNumber(hold);
       write(hold, "end invoice " + number);
       return number;

@@ -15,12 +15,12 @@ class InvoicesTest {
   @Test
   void onlyTheHolderTakesNumbers(@Autowired Invoices invoices, @Autowired Balsa balsa)
       throws Exception {
-    assertThat(invoices.create()).isEqualTo(1);
+    assertThat(invoices.create(0)).isEqualTo(1);
 
     Hold former = balsa.lock("ledger").acquire();
     former.close();
     assertThatThrownBy(() -> invoices.nextNumber(former)).isInstanceOf(LockLostException.class);
 
-    assertThat(invoices.create()).isEqualTo(2);
+    assertThat(invoices.create(0)).isEqualTo(2);
   }
 }
