@@ -137,6 +137,9 @@ final class CodeCommand extends SubmissionCommands.SubmissionCommand {
       out().printf(Locale.ROOT, "ok    %s (%,d runs)%n", stage.title(), stage.runs());
       return;
     }
+    if (stage != Stage.ELECTION) {
+      out().println("\nThe stages above pass. " + Project.HANDOUT + " describes the next one.\n");
+    }
     out()
         .println(
             "FAIL  "

@@ -124,7 +124,7 @@ public record Inspection(
       throw new InconsistencyException(Student.FILE, 0, String.valueOf(invalid.getMessage()));
     } catch (InconsistencyException missing) {
       throw new InconsistencyException(
-          Student.FILE, 0, missing.getMessage() + "; 'balsa lab init --id NUMBER' creates it");
+          Student.FILE, 0, missing.getMessage() + "; 'balsa lab init --srn NUMBER' creates it");
     }
   }
 
