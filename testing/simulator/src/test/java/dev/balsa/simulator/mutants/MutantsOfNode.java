@@ -62,7 +62,7 @@ final class MutantsOfNode {
           usual(
               "R18",
               "quota of failed requests never released",
-              NODE + "turns/Request.java",
+              NODE + "turns/NodeRequest.java",
               """
               release();
                   completeExceptionally(cause);\
@@ -78,8 +78,8 @@ final class MutantsOfNode {
               "N1",
               "commands keep waiting for a write of a deposed leader",
               NODE + "driver/ConsensusLoop.java",
-              "turned.role() == RoleName.LEADER\n            && ",
-              "(writeInFlight && turned.role() != RoleName.LEADER)\n            || "),
+              "coreStatus.role() == RoleName.LEADER\n            && ",
+              "(writeInFlight && coreStatus.role() != RoleName.LEADER)\n            || "),
           usual(
               "N2",
               "commands waiting for a write have no deadline",

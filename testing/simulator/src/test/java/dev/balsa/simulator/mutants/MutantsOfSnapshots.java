@@ -37,14 +37,14 @@ final class MutantsOfSnapshots {
               "M31a",
               "log compacted before the snapshot is written",
               NODE + "snapshots/Snapshotter.java",
-              "writing = begun;",
+              "writing = snapshotWriteTask;",
               """
               consensus.add(
                           new ConsensusMessage.Done(
                               new Event.SnapshotTaken(
                                   next.meta(),
                                   log.discardableIndex(next.meta().index(), limits.keptBytes()))));
-                      writing = begun;\
+                      writing = snapshotWriteTask;\
               """),
           usual(
               "M31b",
@@ -52,9 +52,9 @@ final class MutantsOfSnapshots {
               LOG + "snapshots/SnapshotDraft.java",
               """
               file.sync();
-                  SnapshotScan scan =\
+                  long sizeBytes;\
               """,
-              "    SnapshotScan scan ="),
+              "    long sizeBytes;"),
           usual(
               "M31c",
               "log compacted before the snapshot's directory entry is synced",
