@@ -280,14 +280,14 @@ public final class Snapshotter implements Agent {
         long discard = log.discardableIndex(take.meta().index(), take.keptBytes());
         consensus.add(new ConsensusMessage.Done(new Event.SnapshotTaken(take.meta(), discard)));
       }
-    } catch (DiskFullException | ReadBackException e) {
-      String message =
-          "cannot take a snapshot of entry " + take.meta().index() + ": " + e.getMessage();
-      failure =
-          e instanceof DiskFullException
-              ? RequestErrors.noSpaceForSnapshot()
-              : new NotDone(NotDone.Reason.REJECTED, message);
-      LOGGER.log(System.Logger.Level.WARNING, message);
+    } catch (DiskFullException full) {
+      failure = RequestErrors.noSpaceForSnapshot();
+      LOGGER.log(
+          System.Logger.Level.WARNING,
+          "cannot take a snapshot of entry " + take.meta().index() + ": " + full.getMessage());
+    } catch (ReadBackException unverified) {
+      readFailures.tolerate("a new snapshot", unverified, clock.nanos());
+      failure = new NotDone(NotDone.Reason.REJECTED, String.valueOf(unverified.getMessage()));
     } finally {
       respond(take, failure);
     }

@@ -40,6 +40,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FailedReadsTest {
   private static final long SECOND = 1_000_000_000;
@@ -167,6 +169,18 @@ class FailedReadsTest {
   }
 
   @Test
+  void readBackThatFailsForAMinuteStopsTheMember() {
+    disk.readsFail = true;
+    for (int second = 0; second < 60; second++) {
+      member.take(SnapshotMember.meta(7), new byte[100]);
+      nowNanos += SECOND;
+    }
+
+    assertThatThrownBy(() -> member.take(SnapshotMember.meta(7), new byte[100]))
+        .hasMessageContaining("to verify it: Input/output error");
+  }
+
+  @Test
   void applierRetriesAReadUntilItHasFailedForAMinute() {
     Applier applier = newApplier();
     mailboxes.applier().add(new ApplierMessage.Committed(10));
@@ -193,8 +207,9 @@ class FailedReadsTest {
   }
 
   /** The core ignores a snapshot that arrives during an election, but the applier restores it. */
-  @Test
-  void applierThatIsAheadOfTheCoreReportsNoSnapshot() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void applierThatIsAheadOfTheCoreReportsNoSnapshot(boolean coreInstallsIt) {
     Applier applier = newApplier();
     mailboxes.applier().add(new ApplierMessage.Restore(SnapshotMember.meta(3)));
     mailboxes.applier().add(new NodeRequest.TakeSnapshot(true, Long.MAX_VALUE, new Quota(1)));
@@ -203,7 +218,12 @@ class FailedReadsTest {
     assertThat(applier.appliedIndex()).isEqualTo(5);
     assertThat(member.events()).isEmpty();
 
-    mailboxes.applier().add(new ApplierMessage.Committed(5));
+    mailboxes
+        .applier()
+        .add(
+            coreInstallsIt
+                ? new ApplierMessage.Restore(SnapshotMember.meta(5))
+                : new ApplierMessage.Committed(5));
     applier.doWork();
     member.turn();
     assertThat(member.events()).containsExactly(new Event.SnapshotTaken(SnapshotMember.meta(5), 5));
