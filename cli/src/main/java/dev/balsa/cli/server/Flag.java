@@ -54,7 +54,8 @@ enum Flag {
       "",
       "If this member's data is corrupt, missing or outdated, move it aside and rejoin the "
           + "cluster as its replacement, which deletes the old data. A new cluster then forms "
-          + "only when all initial members are running."),
+          + "only when all initial members are running. A member without data needs other "
+          + "members in --initial-cluster."),
   VERSION(GENERAL, "", "", "Print version information and exit."),
 
   LISTEN_CLIENT_URLS(PORTS, "URLS", "http://localhost:2379", "URLs to listen on for clients."),

@@ -49,8 +49,9 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
         throw new BalsaStartException(
             lost.kind(),
             lost.getMessage()
-                + (" This member cannot rejoin, because its number is above %d: run 'balsa member remove %d',"
-                        + " delete %s, and add it again with 'balsa member add'.")
+                + (" This member cannot rejoin, because its number is above %d: remove it from the cluster"
+                        + " (for a server, with 'balsa member remove %d'), delete %s, and add"
+                        + " a member with a lower number.")
                     .formatted(MemberId.NUMBER_MAX, member, path),
             lost);
       }
