@@ -205,11 +205,7 @@ public final class RecoverCommand implements Callable<Integer> {
     String lastWrite = data.lastWrite().truncatedTo(ChronoUnit.SECONDS).toString();
     return String.join(
         "\n",
-        "Member "
-            + id
-            + (isSpecified("--id") ? " of cluster " + name : "")
-            + ", data in "
-            + directory,
+        "Member " + id + " of cluster " + name + ", data in " + directory,
         "  last known voters        " + texts(members.electorate()),
         "  other voters listening   " + texts(listening),
         "  last term                " + data.lastTerm(),

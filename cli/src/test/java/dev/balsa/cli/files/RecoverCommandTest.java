@@ -176,7 +176,7 @@ class RecoverCommandTest {
 
     Run inspected = Run.of("recover", "--data-dir=" + data);
     assertThat(inspected.code()).as(inspected.err()).isZero();
-    assertThat(inspected.out()).startsWith("Member 2, data in ").contains("last term");
+    assertThat(inspected.out()).startsWith("Member 2 of cluster 0x").contains("last term");
     Run unidentified = Run.of("recover", "--data-dir=" + data, "--as", "other", "--yes");
     assertThat(unidentified.code()).isEqualTo(ExitCode.USAGE.number());
     assertThat(unidentified.err()).contains("require --id");
