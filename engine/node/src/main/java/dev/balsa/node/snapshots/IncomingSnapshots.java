@@ -185,23 +185,28 @@ final class IncomingSnapshots {
       discards = 0;
       ended(current, into, true);
       return durable(current);
-    } catch (CorruptSnapshotException | ReadBackException e) {
-      String reason =
-          e instanceof CorruptSnapshotException corrupt
-              ? corrupt.file() + ": " + corrupt.why()
-              : e.getMessage();
-      LOGGER.log(
-          System.Logger.Level.WARNING,
-          "discarded the snapshot of entry %d from member %d: %s"
-              .formatted(index, current.from(), reason));
+    } catch (CorruptSnapshotException corrupt) {
       ended(current, into, false);
-      // If it keeps happening, this member's disk is probably at fault.
-      if (++discards % DISCARDS_PER_RETRY == 0) {
-        retryNanos = lastChunkNanos + SILENCES_PER_RETRY * silenceNanos;
-      }
-      // This makes the sender start over.
-      return new SnapshotChunkResponse(index, 0, 0, List.of(), false);
+      return discarded(current, corrupt.file() + ": " + corrupt.why());
+    } catch (ReadBackException unverified) {
+      // Observers are not told, because it is unknown whether the snapshot was intact.
+      abort();
+      return discarded(current, String.valueOf(unverified.getMessage()));
     }
+  }
+
+  /** Returns the response that makes the sender start over. */
+  private SnapshotChunkResponse discarded(Source current, String reason) {
+    long index = current.meta().index();
+    LOGGER.log(
+        System.Logger.Level.WARNING,
+        "discarded the snapshot of entry %d from member %d: %s"
+            .formatted(index, current.from(), reason));
+    // If it keeps happening, this member's disk is probably at fault.
+    if (++discards % DISCARDS_PER_RETRY == 0) {
+      retryNanos = lastChunkNanos + SILENCES_PER_RETRY * silenceNanos;
+    }
+    return new SnapshotChunkResponse(index, 0, 0, List.of(), false);
   }
 
   private void ended(Source current, IncomingTransfer into, boolean valid) throws IOException {
