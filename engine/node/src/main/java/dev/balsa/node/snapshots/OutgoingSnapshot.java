@@ -87,7 +87,9 @@ final class OutgoingSnapshot {
     awaiting = false;
     probeDue = false;
     sentNanos = nowNanos;
-    if (response.presentBytes() < present) {
+    // A response with less than before is outdated, unless it answers the latest chunk. Then the
+    // follower has dropped what it had, for example because its disk was full.
+    if (response.presentBytes() < present && response.chunkEnd() != next) {
       return;
     }
     wanted = ranges;

@@ -115,6 +115,22 @@ class SnapshotTransferTest {
     return any;
   }
 
+  /** A follower drops a partial snapshot if its disk is full, and then accepts it again. */
+  @Test
+  void startsOverWithoutStallingIfTheFollowerHasLostItsPart() throws IOException {
+    SnapshotMember empty = member("empty", LIMITS);
+    leader.take(meta(5), content());
+    wire =
+        message -> {
+          follower = sentBytes > CONTENT / 2 ? empty : follower;
+          return message;
+        };
+
+    assertThat(send()).isTrue();
+
+    assertThat(empty.content()).isEqualTo(leader.content());
+  }
+
   @Test
   void sendsEachByteOnce() throws IOException {
     leader.take(meta(5), content());
