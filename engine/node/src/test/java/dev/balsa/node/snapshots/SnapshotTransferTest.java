@@ -256,12 +256,16 @@ class SnapshotTransferTest {
         };
     assertThat(send()).isFalse();
     assertThat(follower.log().snapshots().newest()).isEqualTo(meta(3));
+    assertThat(arrivals)
+        .as("one attempt per resend interval, until the transfer stalls")
+        .hasSize(10)
+        .noneMatch(NodeEvent.SnapshotArrived::valid);
+    arrivals.clear();
     wire = UnaryOperator.identity();
     assertThat(send()).isTrue();
     assertThat(follower.content()).isEqualTo(content);
-    assertThat(arrivals).extracting(NodeEvent.SnapshotArrived::valid).containsExactly(false, true);
-    assertThat(arrivals.getLast())
-        .isEqualTo(new NodeEvent.SnapshotArrived(meta(5), leader.sizeBytes(), 0, true));
+    assertThat(arrivals)
+        .containsExactly(new NodeEvent.SnapshotArrived(meta(5), leader.sizeBytes(), 0, true));
   }
 
   private static PeerMessage bent(PeerMessage.SnapshotChunk chunk) {
