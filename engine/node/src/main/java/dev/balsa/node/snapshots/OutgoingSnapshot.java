@@ -36,7 +36,9 @@ final class OutgoingSnapshot {
   private boolean hasResponded;
   private boolean awaiting;
   private boolean probeDue;
+  private boolean hasProbed;
   private long present;
+  private long mostPresent;
   private long next;
   private long progressNanos;
   private long sentNanos;
@@ -83,18 +85,22 @@ final class OutgoingSnapshot {
     if (!fits || response.presentBytes() > sizeBytes) {
       return;
     }
+    boolean answersProbe = hasProbed && response.chunkEnd() == next;
     hasResponded = true;
     awaiting = false;
     probeDue = false;
+    hasProbed = false;
     sentNanos = nowNanos;
-    // A response with less than before is outdated, unless it answers the latest chunk. Then the
-    // follower has dropped what it had, for example because its disk was full.
-    if (response.presentBytes() < present && response.chunkEnd() != next) {
+    // A response with less than before is outdated, unless the follower has dropped what it had,
+    // for example because its disk was full. Only a probe restarts the transfer, or a follower that
+    // keeps dropping it would cause a busy loop.
+    if (response.presentBytes() < present && !answersProbe) {
       return;
     }
     wanted = ranges;
-    if (response.presentBytes() > present) {
-      present = response.presentBytes();
+    present = response.presentBytes();
+    if (present > mostPresent) {
+      mostPresent = present;
       progressNanos = nowNanos;
     }
     if (response.chunkEnd() == next && !wanted.isEmpty()) {
@@ -158,6 +164,7 @@ final class OutgoingSnapshot {
   int send(long nowNanos) throws IOException {
     ByteRange range =
         probeDue ? new ByteRange(next - 1, next) : Objects.requireNonNull(nextRange());
+    hasProbed = probeDue;
     probeDue = false;
     ByteBuffer chunk = ByteBuffer.allocate((int) (range.to() - range.from()));
     snapshot.read(range.from(), chunk);
