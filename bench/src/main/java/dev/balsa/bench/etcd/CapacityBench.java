@@ -24,7 +24,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -164,7 +163,7 @@ public final class CapacityBench extends Benchmark {
     File data = cluster.member(1).dataDirectory().toFile();
     cluster.await(
         "the member's files have at most " + bytesMax + " bytes",
-        () -> diskBytes(data) <= bytesMax);
+        () -> ProcessUsage.diskBytes(data) <= bytesMax);
   }
 
   /** Deletes the backup afterward, because its links keep replaced tables on the disk. */
@@ -253,7 +252,7 @@ public final class CapacityBench extends Benchmark {
       if (target > 0 && revision(cluster.client(2)) >= target) {
         return;
       }
-      long bytes = diskBytes(cluster.member(2).dataDirectory().toFile());
+      long bytes = ProcessUsage.diskBytes(cluster.member(2).dataDirectory().toFile());
       if (bytes > largestBytes) {
         largestBytes = bytes;
         grownAt = System.nanoTime();
@@ -286,7 +285,7 @@ public final class CapacityBench extends Benchmark {
     double seconds = (System.nanoTime() - start) / 1e9;
     ProcessHandle process = cluster.process(id).process().toHandle();
     double peak = ProcessUsage.peakMebibytes(process);
-    double disk = diskBytes(cluster.member(id).dataDirectory().toFile()) / 1e9;
+    double disk = ProcessUsage.diskBytes(cluster.member(id).dataDirectory().toFile()) / 1e9;
     progress(
         "  %.1f s, at most %,.0f MiB resident, %.2f GB on disk".formatted(seconds, peak, disk));
     rows.add(
@@ -296,13 +295,5 @@ public final class CapacityBench extends Benchmark {
             .add("memoryMib", "memory, MiB", ProcessUsage.anonymousMebibytes(process), 0)
             .add("peakMib", "peak resident, MiB", peak, 0)
             .add("diskGigabytes", "disk, GB", disk, 2));
-  }
-
-  /** Unlike {@link Files#walk}, this tolerates files that a running member deletes. */
-  private static long diskBytes(File file) {
-    File[] children = file.listFiles();
-    return children == null
-        ? file.length()
-        : Arrays.stream(children).mapToLong(CapacityBench::diskBytes).sum();
   }
 }
