@@ -31,10 +31,11 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Lists, adds, promotes, replaces, moves and removes members.",
-      "Each command waits until its change is complete, and a new member becomes a voter "
-          + "once it has caught up. While the command waits, start the new member with 'balsa "
-          + "etcd --initial-cluster-state existing', or with MemberBuilder.join() if it is embedded. "
-          + "A server that takes the ID of a removed member also needs --rejoin."
+      "Each command waits until its change is complete, but no longer than --timeout or a minute. "
+          + "A new member becomes a voter once it has caught up. While the command waits, start the "
+          + "new member with 'balsa etcd --initial-cluster-state existing', or with "
+          + "MemberBuilder.join() if it is embedded. A server that takes the ID of a removed member "
+          + "also needs --rejoin."
     },
     synopsisSubcommandLabel = "COMMAND",
     footer = {

@@ -3,7 +3,12 @@ package dev.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.Build;
+import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.stepped.AutoSteppedCluster;
+import dev.balsa.server.stepped.SteppedMember.Fault;
+import dev.balsa.testing.Await;
 import dev.balsa.testing.Sources;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +22,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Tests the operational endpoints: metrics, health and members. */
 class OperateTest {
+
   private static RawHttp.Reply get(RawHttp http, String path) {
     http.send(RawHttp.request("GET", path, ""));
     return http.receive();
@@ -109,6 +115,28 @@ class OperateTest {
       JsonNode said = get(http, "/balsa/explain").json();
       assertThat(said.get("member").asLong()).isEqualTo(1);
       assertThat(said.get("lines")).isNotEmpty();
+    }
+  }
+
+  /** A new member may take long to catch up, and the node has its own timeout for that. */
+  @Test
+  @SystemTest
+  void membershipChangeOutlastsResponseTimeout() {
+    ServerSettings settings = TestServer.responseTimeout(TestSettings.PAUSE_TOLERANT_MILLIS);
+    try (TestServer served = new TestServer(settings);
+        RawHttp changing = served.connect()) {
+      changing.send(
+          RawHttp.request("POST", "/balsa/members/add", "{\"id\":4,\"address\":\"a:1\"}"));
+      Await.until(
+          "the change has started",
+          () -> served.local.node().status().members().configuration().isMember(4));
+      // A request that started later reaches the response timeout.
+      served.local.inject(Fault.PAUSED);
+      assertThat(served.post("/v3/kv/range", "{\"key\":\"YQ==\"}").status()).isEqualTo(504);
+      served.local.heal();
+      served.cluster.start(4, AutoSteppedCluster.Kind.LOW_PRIORITY);
+      served.cluster.expireRequests();
+      assertThat(changing.receive().body()).contains("a:1");
     }
   }
 }

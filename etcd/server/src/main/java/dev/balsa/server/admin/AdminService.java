@@ -122,6 +122,8 @@ public final class AdminService {
   }
 
   private void change(Call call, ClusterChange change) {
+    // A new member must catch up first. The node has a longer timeout for that.
+    call.clearTimeout();
     if (call.propose()) {
       call.when(
           cluster.changeAsLeader(change),

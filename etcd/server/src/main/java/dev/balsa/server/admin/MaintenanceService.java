@@ -82,6 +82,8 @@ public final class MaintenanceService {
     if (!full || status.appliedIndex() == 0) {
       call.respond(DefragmentResponse.getDefaultInstance());
     } else {
+      // The time to write a snapshot depends on the size of the store.
+      call.clearTimeout();
       call.when(
           member.node().reclaimSpace().thenCompose(_ -> awaitSpace(SPACE_POLLS_MAX)),
           _ -> call.respond(DefragmentResponse.getDefaultInstance()));
