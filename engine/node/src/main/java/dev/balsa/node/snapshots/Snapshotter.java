@@ -224,7 +224,11 @@ public final class Snapshotter implements Agent {
     if (take != null && (files != null || !jobs.isSpilling())) {
       spilling = null;
       if (files == null) {
-        respond(take, RequestErrors.noSpaceForSnapshot());
+        respond(
+            take,
+            jobs.spillHadNoSpace()
+                ? RequestErrors.noSpaceForSnapshot()
+                : RequestErrors.noFilesForSnapshot());
       } else {
         startWriting(take, files);
       }

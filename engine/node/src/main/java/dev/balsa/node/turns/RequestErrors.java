@@ -157,6 +157,14 @@ public final class RequestErrors {
             + "free disk space");
   }
 
+  /** Returns the exception for a requested snapshot whose state files could not be written. */
+  public static NotDone noFilesForSnapshot() {
+    return new NotDone(
+        Reason.REJECTED,
+        "the snapshot needs a state file that cannot be read or has just been replaced; retry, and"
+            + " if that fails, check the disk of this member");
+  }
+
   /** Returns the exception for a leader-only request on a member that is not the leader. */
   public static NotDone notLeader(long self, long leader) {
     return new NotDone(

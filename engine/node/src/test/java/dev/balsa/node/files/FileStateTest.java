@@ -10,9 +10,11 @@ import dev.balsa.log.files.DeletedFileException;
 import dev.balsa.log.files.FileDrafts;
 import dev.balsa.log.files.FileList;
 import dev.balsa.log.files.ListedFile;
+import dev.balsa.log.files.NewFiles;
 import dev.balsa.log.files.StateFiles;
 import dev.balsa.log.snapshots.SnapshotFiles;
 import dev.balsa.log.snapshots.SnapshotWriter;
+import dev.balsa.node.FileJob;
 import dev.balsa.node.FileMachine;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.ListMachine;
@@ -266,6 +268,47 @@ class FileStateTest {
     assertThat(second).isCompletedWithValue(3L);
     restart();
     assertThat(machine().applied()).isEqualTo(proposed);
+  }
+
+  @Test
+  void reportsWhyARequestedSpillFailed() {
+    AtomicBoolean readsFail = new AtomicBoolean();
+    machines =
+        () ->
+            new FileMachine() {
+              @Override
+              public synchronized FileJob spill() {
+                return readsFail.get() ? new UnreadableSpill(files()) : super.spill();
+              }
+            };
+    restart();
+    commit(6);
+    member().disk().full = true;
+    assertThat(failureOf(member().node().reclaimSpace())).contains("no space");
+    readsFail.set(true);
+    assertThat(failureOf(member().node().reclaimSpace())).contains("cannot be read");
+  }
+
+  private String failureOf(CompletableFuture<Long> request) {
+    cluster.until("the request fails", request::isCompletedExceptionally);
+    return request.exceptionNow().toString();
+  }
+
+  private record UnreadableSpill(StateFiles files) implements FileJob {
+    @Override
+    public boolean step(NewFiles out) {
+      throw files.corrupt(files.names().getFirst(), "it does not match its checksum");
+    }
+
+    @Override
+    public List<String> replaced() {
+      return List.of();
+    }
+
+    @Override
+    public long remainingBytes() {
+      return 1;
+    }
   }
 
   @Test
