@@ -143,9 +143,9 @@ public final class ImportCommand implements Callable<Integer> {
               .end());
     } else {
       out.printf(
-          "Imported %s keys and %s leases at revision %s: HashKV %s, state %016x.%n",
-          view.keyCount(),
-          view.leases().size(),
+          "Imported %s and %s at revision %s: HashKV %s, state %016x.%n",
+          RestoreCommand.count(view.keyCount(), "key"),
+          RestoreCommand.count(view.leases().size(), "lease"),
           view.revision(),
           result.hashKv(),
           view.stateHash());

@@ -118,7 +118,10 @@ public final class RestoreCommand implements Callable<Integer> {
                 + "be combined with --to-index");
       }
       Salvage salvage = target.salvage(source, request, force);
-      restored = salvage.store().view().keyCount() + " keys as of entry " + salvage.appliedIndex();
+      restored =
+          count(salvage.store().view().keyCount(), "key")
+              + " as of entry "
+              + salvage.appliedIndex();
       losses = SalvageReport.text(salvage);
       SalvageReport.addTo(result, salvage);
     } else if (FileChecks.isDirectory(source)) {
@@ -132,7 +135,7 @@ public final class RestoreCommand implements Callable<Integer> {
           (_, store) -> EtcdImport.read(source, true, store).finish();
       StoreView view = target.importStore(file, request).store().view();
       result.number("revision", view.revision());
-      restored = view.keyCount() + " keys as of revision " + view.revision();
+      restored = count(view.keyCount(), "key") + " as of revision " + view.revision();
     } else {
       throw new IllegalArgumentException(
           "--to-index requires a directory from 'balsa backup', but "
@@ -144,6 +147,11 @@ public final class RestoreCommand implements Callable<Integer> {
         .println(
             json ? result.end() : "Restored " + restored + ".\n" + losses + target.next(member));
     return ExitCode.DONE.number();
+  }
+
+  /** Returns a number with its noun, such as "1 key" or "2 keys". */
+  static String count(long number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
   }
 
   private RestoreRequest request() {

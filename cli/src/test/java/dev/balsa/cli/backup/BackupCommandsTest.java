@@ -137,7 +137,7 @@ class BackupCommandsTest {
                   "http://127.0.0.1:" + member.ports.get(1),
                   "--data-dir",
                   path("imported")))
-          .contains("1 keys and 0 leases at revision 3");
+          .contains("1 key and 0 leases at revision 3");
     }
     done(
         "restore",
@@ -209,7 +209,7 @@ class BackupCommandsTest {
     assertThat(backups.toFile().list())
         .containsExactlyInAnyOrder(file.getFileName().toString(), future.get(1), "a.db");
     String[] restore = {"restore", file.toString(), "--data-dir", path("new"), "--skip-existing"};
-    assertThat(done(restore)).startsWith("Restored 1 keys");
+    assertThat(done(restore)).startsWith("Restored 1 key as of");
     assertThat(done(restore)).startsWith("Skipped");
     try (Fixture restored = Fixture.start(directory.resolve("new"))) {
       assertThat(restored.run("get", "k").out()).isEqualTo("saved\n");

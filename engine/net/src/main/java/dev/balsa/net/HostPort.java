@@ -1,12 +1,22 @@
 package dev.balsa.net;
 
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.util.Locale;
 
-/** Parses addresses of the form {@code host:port} or {@code [IPv6 address]:port}. */
+/** Parses and formats addresses of the form {@code host:port} or {@code [IPv6 address]:port}. */
 public final class HostPort {
   private HostPort() {}
+
+  /** Returns an address in this form, with the host name if it has one. No name is looked up. */
+  public static String format(SocketAddress address) {
+    return address instanceof InetSocketAddress inet
+        ? NetUtil.toSocketAddressString(inet.getHostString(), inet.getPort())
+        : address.toString();
+  }
 
   /** Returns the host of an address, without brackets. */
   public static String host(String address) {

@@ -11,9 +11,7 @@ public final class InsecureListenException extends IllegalArgumentException {
         "cannot listen for "
             + whom
             + " on "
-            + address.getAddress().getHostAddress()
-            + ":"
-            + address.getPort()
+            + HostPort.format(address)
             + ": other machines could connect without authentication; configure TLS "
             + "certificates, use a loopback address, or explicitly allow unsafe plaintext");
   }

@@ -158,7 +158,7 @@ class TlsServerTest {
             client(server, TlsSockets.context(directory.resolve("ca.crt"), null, null))) {
       assertThatThrownBy(() -> put(anonymous)).isInstanceOf(ClientException.class);
       assertThat(Await.result(logged))
-          .startsWith("rejected connection on client endpoint from /127.0.0.1:")
+          .startsWith("rejected connection on client endpoint from 127.0.0.1:")
           .contains("no certificate");
     } finally {
       logger.setFilter(null);

@@ -2,6 +2,7 @@ package dev.balsa.net.tcp;
 
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.net.HostPort;
 import dev.balsa.net.NetLimits;
 import dev.balsa.net.tls.Certificates;
 import dev.balsa.net.tls.SourceCheck;
@@ -153,7 +154,7 @@ final class Acceptor {
   }
 
   private static BindException bindException(InetSocketAddress address, String cause) {
-    String where = address.getAddress().getHostAddress() + ":" + address.getPort();
+    String where = HostPort.format(address);
     if (cause.contains("in use")) {
       return new AddressInUseException(
           "another process is listening on "

@@ -201,9 +201,7 @@ class HandshakeTest {
       try (RawPeer three = RawPeer.welcome(server, Members.identity(3, 1), 1)) {
         assertThat(three.rejection().text())
             .isEqualTo(
-                "expected member 2 at localhost/"
-                    + address(2)
-                    + ", got member 3; correct the peer addresses");
+                "expected member 2 at this address, got member 3; correct the peer addresses");
       }
       one.awaitRejection(Direction.OUTBOUND, false, RejectionReason.WRONG_MEMBER);
       Identity foreign = new Identity(0xfeed, 2, 0xd02, 1);
@@ -217,12 +215,6 @@ class HandshakeTest {
         two.expect(FrameType.MESSAGE);
       }
     }
-  }
-
-  private String address(long member) {
-    return members.address(member).getAddress().getHostAddress()
-        + ":"
-        + members.address(member).getPort();
   }
 
   @Test

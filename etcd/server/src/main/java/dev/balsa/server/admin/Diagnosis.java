@@ -5,6 +5,7 @@ import dev.balsa.core.FollowerStatus;
 import dev.balsa.core.HardState;
 import dev.balsa.core.RoleName;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.net.HostPort;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.node.Build;
 import dev.balsa.node.NodeStatus;
@@ -180,9 +181,7 @@ final class Diagnosis {
     return "Member "
         + MemberId.text(link.member())
         + " at "
-        + link.address().getHostString()
-        + ":"
-        + link.address().getPort()
+        + HostPort.format(link.address())
         + " is not connected"
         + (error == null ? "." : ": " + error + ".");
   }

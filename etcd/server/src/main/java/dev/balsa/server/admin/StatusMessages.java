@@ -9,6 +9,7 @@ import dev.balsa.etcd.admin.Versions;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.net.HostPort;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.node.Build;
 import dev.balsa.node.MembershipView;
@@ -125,7 +126,7 @@ final class StatusMessages {
     MemberStatus.Link.Builder message =
         MemberStatus.Link.newBuilder()
             .setMember(link.member())
-            .setAddress(link.address().getHostString() + ":" + link.address().getPort())
+            .setAddress(HostPort.format(link.address()))
             .setState(name(link.state()))
             .setInbound(link.inbound())
             .setFramesOut(link.framesOut())

@@ -1,6 +1,7 @@
 package dev.balsa.server.metrics;
 
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.net.HostPort;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.node.DurationHistogram;
 import java.security.cert.X509Certificate;
@@ -85,11 +86,7 @@ final class Warnings {
     unreachableSinceNanos.clear();
     for (PeerConnectionStatus link : links) {
       String peer =
-          "member %s at %s:%d"
-              .formatted(
-                  MemberId.text(link.member()),
-                  link.address().getHostString(),
-                  link.address().getPort());
+          "member " + MemberId.text(link.member()) + " at " + HostPort.format(link.address());
       if (link.state() != PeerConnectionStatus.State.CONNECTED) {
         long sinceNanos = before.getOrDefault(link.member(), nowNanos);
         unreachableSinceNanos.put(link.member(), sinceNanos);

@@ -2,6 +2,7 @@ package dev.balsa.server.transport;
 
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.LogRateLimiter;
+import dev.balsa.net.HostPort;
 import dev.balsa.net.tls.Certificates;
 import dev.balsa.net.tls.CurrentCertificates;
 import dev.balsa.net.tls.TlsFailure;
@@ -160,7 +161,7 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
       // The reason can quote names that the client chose.
       String text =
           "rejected connection on client endpoint from %s: %s"
-              .formatted(remote, reason.replaceAll("\\p{Cc}", "?"));
+              .formatted(HostPort.format(remote), reason.replaceAll("\\p{Cc}", "?"));
       String line = rejections.pass(text, System.nanoTime());
       if (line != null) {
         LOG.log(System.Logger.Level.WARNING, line);

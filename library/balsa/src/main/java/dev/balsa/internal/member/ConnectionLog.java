@@ -3,6 +3,7 @@ package dev.balsa.internal.member;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.LogRateLimiter;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.net.HostPort;
 import dev.balsa.net.NetEvent;
 import dev.balsa.net.NetEvent.Direction;
 import dev.balsa.net.NetEvent.Rejected;
@@ -128,7 +129,7 @@ final class ConnectionLog implements NetListener {
         (rejected.member() == 0
                 ? "an unidentified peer"
                 : "member " + MemberId.text(rejected.member()))
-            + (rejected.remote() == null ? "" : " at " + rejected.remote());
+            + (rejected.remote() == null ? "" : " at " + HostPort.format(rejected.remote()));
     String who =
         rejected.byPeer()
             ? other + " rejected member " + self
