@@ -109,4 +109,23 @@ class StoreReadsTest {
     assertThat(response(waiting)).isEqualTo("count: 3");
     assertThat(completedOn).containsExactly("loop", "worker");
   }
+
+  @Test
+  void onlyAReadThatHasNotStartedTimesOut() throws Exception {
+    CompletableFuture<Boolean> running = new CompletableFuture<>();
+    CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+    DirectCall slow =
+        start((view, budget) -> {
+          view.range(SORTED, budget);
+          running.complete(true);
+          resumed.join();
+          return count(SORTED, view, budget);
+        });
+    running.get();
+    DirectCall waiting = start((view, budget) -> count(SORTED, view, budget));
+    loop.submit(() -> List.of(slow, waiting).forEach(DirectCall::expire)).get();
+    resumed.complete(true);
+    assertThat(response(slow)).isEqualTo("count: 2");
+    assertThat(response(waiting)).contains("timed out");
+  }
 }

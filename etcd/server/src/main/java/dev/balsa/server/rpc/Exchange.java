@@ -15,6 +15,7 @@ import io.netty.util.concurrent.EventExecutor;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 public abstract class Exchange {
   private static final System.Logger LOG = AsyncLogger.of(Exchange.class);
 
+  private static final int EXPIRY_DELAY_MILLIS = 1_000;
+
   protected final RequestLifecycle lifecycle;
+  private final @Nullable Exchange delegate;
   private final ClientAccount client;
   private final MemoryAccount memory;
   private final EventExecutor executor;
@@ -34,8 +38,11 @@ public abstract class Exchange {
   /** Removes the task that this request has queued in a {@link WorkerPool}, if there is one. */
   volatile @Nullable Runnable queued;
 
+  private volatile boolean isReading;
+
   protected Exchange(ClientAccount client, MemoryAccount memory, EventExecutor executor) {
     this.lifecycle = new RequestLifecycle();
+    this.delegate = null;
     this.client = client;
     this.memory = memory;
     this.executor = executor;
@@ -44,6 +51,7 @@ public abstract class Exchange {
   /** Wraps a request and shares its lifecycle. */
   protected Exchange(Exchange delegate) {
     this.lifecycle = delegate.lifecycle;
+    this.delegate = delegate;
     this.client = delegate.client;
     this.memory = delegate.memory;
     this.executor = delegate.executor;
@@ -79,9 +87,24 @@ public abstract class Exchange {
     lifecycle.applied();
   }
 
-  /** Fails the request with a timeout. */
+  /** Records whether a thread is reading the store for this request. */
+  final void setReading(boolean reading) {
+    isReading = reading;
+    if (delegate != null) {
+      delegate.setReading(reading);
+    }
+  }
+
+  /**
+   * Fails the request with a timeout. A read that is in progress may finish first, because its
+   * duration depends on the size of the store.
+   */
   public final void expire() {
-    respond(ApiError.timedOut());
+    if (isReading) {
+      var _ = executor.schedule(this::expire, EXPIRY_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+    } else {
+      respond(ApiError.timedOut());
+    }
   }
 
   /**

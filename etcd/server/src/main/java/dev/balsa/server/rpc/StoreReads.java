@@ -240,6 +240,7 @@ public final class StoreReads {
       }
       long visitsMax = member.limits().visitedKeysMax();
       var budget = new RequestBudget(visitsMax, Long.MAX_VALUE, () -> !call.isOpen());
+      call.setReading(true);
       try {
         return read(view, budget.streaming(this::reserveForSort));
       } catch (KvException rejected) {
@@ -252,6 +253,8 @@ public final class StoreReads {
           startAgain();
         }
         return () -> {};
+      } finally {
+        call.setReading(false);
       }
     }
 
