@@ -20,6 +20,8 @@ import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.MemberCommand;
 import dev.balsa.server.ExitCode;
+import dev.balsa.server.migration.SnapshotDownload;
+import dev.balsa.server.migration.SourceCluster;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.CampaignOnly;
 import dev.balsa.testing.Sources;
@@ -27,6 +29,8 @@ import dev.balsa.testing.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +68,12 @@ class SmallHeapTest {
 
       for (int i = 0; i < stored; i++) {
         assertThat(get(client, key(i)).getKvs(0).getValue()).isEqualTo(value(i));
+      }
+      var endpoints = List.of(cluster.member(1).clientAddress());
+      // A progress message reports a failed attempt.
+      try (var source = new SourceCluster(endpoints, null, null, Await.TIMEOUT, Assertions::fail)) {
+        assertThat(SnapshotDownload.save(source, directory.resolve("snapshot.db")))
+            .isGreaterThan((long) stored * VALUE_BYTES);
       }
       cluster.requireAlive();
     }

@@ -297,8 +297,9 @@ public final class StoreView implements FrozenState {
   }
 
   /** Returns the pairs that a compaction has retained; see {@link History#olderPairs}. */
-  public Iterator<KeyValue> olderPairs(long replacedAfter, BooleanSupplier isWanted) {
-    return history.olderPairs(tree, replacedAfter, isWanted);
+  public Iterator<KeyValue> olderPairs(
+      long replacedAfter, long markBytes, BooleanSupplier isWanted) {
+    return history.olderPairs(tree, replacedAfter, markBytes, isWanted);
   }
 
   /** Returns whether some of the state is stored in tables rather than in memory. */

@@ -9,6 +9,7 @@ import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.kv.StoreBuilder;
+import dev.balsa.kv.history.History;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.kv.table.TableSettings;
@@ -60,7 +61,9 @@ public final class AgedCluster {
         Bytes value = Bytes.utf8((i + " ").repeat(i % 100));
         store.put(new KeyValue(Bytes.utf8(key(i)), value, i + 2, i + 2, 1, 0));
       }
-      for (var export = new SnapshotExport(store.build().view(), () -> true); export.hasNext(); ) {
+      for (var export =
+              new SnapshotExport(store.build().view(), History.MARK_BYTES_MAX, () -> true);
+          export.hasNext(); ) {
         export.next().getBlob().writeTo(out);
       }
     }

@@ -36,7 +36,7 @@ public final class History {
 
   private static final int RUN_RATIO = 8;
 
-  /** The memory for the marks of {@link #olderPairs}, in bytes. */
+  /** The most memory that is useful for the marks of {@link #olderPairs}, in bytes. */
   public static final long MARK_BYTES_MAX = 32 << 20;
 
   private final SpilledChanges spilled;
@@ -268,12 +268,13 @@ public final class History {
    *
    * @param current the store's pairs, which are iterated over several times
    * @param replacedAfter the revision through which replaced pairs are omitted
+   * @param markBytes the memory for marking pairs in tables; with less, more passes are needed
    * @param isWanted polled while scanning; if it returns false, this method or the iterator throws
    *     {@link java.util.concurrent.CancellationException}
    */
   public Iterator<KeyValue> olderPairs(
-      Iterable<KeyValue> current, long replacedAfter, BooleanSupplier isWanted) {
-    return new OlderPairs(new Marking(this, current, replacedAfter, MARK_BYTES_MAX), isWanted);
+      Iterable<KeyValue> current, long replacedAfter, long markBytes, BooleanSupplier isWanted) {
+    return new OlderPairs(new Marking(this, current, replacedAfter, markBytes), isWanted);
   }
 
   /**

@@ -178,7 +178,8 @@ class ChangeTablesTest {
 
   @Test
   void olderPairsStopWhenNotWanted() {
-    assertThatThrownBy(() -> member.history.olderPairs(List.of(), 0, () -> false))
+    assertThatThrownBy(
+            () -> member.history.olderPairs(List.of(), 0, History.MARK_BYTES_MAX, () -> false))
         .isInstanceOf(CancellationException.class);
   }
 

@@ -176,7 +176,9 @@ public final class EtcdMirror {
   }
 
   private HashKVResponse hashAndCompact(EtcdClient member) {
-    HashKVResponse hash = member.call(Rpc.HASH_KV, HashKVRequest.getDefaultInstance());
+    HashKVResponse hash =
+        member.call(
+            Rpc.HASH_KV, HashKVRequest.getDefaultInstance(), SourceCluster.scanTimeout(member));
     copy.compact(Math.min(hash.getCompactRevision(), copy.revision()));
     return hash;
   }

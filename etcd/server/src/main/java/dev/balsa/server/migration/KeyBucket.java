@@ -4,6 +4,7 @@ import com.google.protobuf.CodedOutputStream;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.history.Change;
+import dev.balsa.kv.history.History;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.server.migration.bbolt.Bucket;
 import dev.balsa.server.rpc.Protos;
@@ -30,15 +31,21 @@ final class KeyBucket implements Bucket {
   static final int REVISION_BYTES = 17;
 
   private final StoreView view;
+  private final long markBytes;
   private final BooleanSupplier isWanted;
 
   KeyBucket(StoreView view) {
-    this(view, () -> true);
+    this(view, History.MARK_BYTES_MAX, () -> true);
   }
 
-  /** Creates a bucket whose methods throw a {@link CancellationException} once it is not wanted. */
-  KeyBucket(StoreView view, BooleanSupplier isWanted) {
+  /**
+   * Creates a bucket whose methods throw a {@link CancellationException} once it is not wanted.
+   *
+   * @param markBytes see {@link History#olderPairs}
+   */
+  KeyBucket(StoreView view, long markBytes, BooleanSupplier isWanted) {
     this.view = view;
+    this.markBytes = markBytes;
     this.isWanted = isWanted;
   }
 
@@ -58,7 +65,7 @@ final class KeyBucket implements Bucket {
    */
   private Stream<Change> versions(long replacedAfter, long olderThrough) {
     Iterable<KeyValue> survivors =
-        olderThrough > 0 ? () -> view.olderPairs(replacedAfter, isWanted) : List.of();
+        olderThrough > 0 ? () -> view.olderPairs(replacedAfter, markBytes, isWanted) : List.of();
     Stream<Change> older =
         StreamSupport.stream(survivors.spliterator(), false)
             .filter(pair -> pair.modRevision() <= olderThrough)

@@ -11,6 +11,7 @@ import dev.balsa.log.disk.FileDisk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.UUID;
 
@@ -53,14 +54,16 @@ public final class SnapshotDownload {
   static long download(EtcdClient member, Path file) throws IOException {
     // After this read, the member has applied every acknowledged write.
     EtcdMirror.revision(member);
+    // Balsa lays out the whole file before it sends the first chunk.
+    Duration timeout = SourceCluster.scanTimeout(member);
     Disk disk = FileDisk.at(Objects.requireNonNull(file.toAbsolutePath().getParent()));
     deleteIfExists(disk, file);
     long bytes = 0;
     try (Disk.File out = disk.create(file.getFileName().toString());
         var stream = member.stream(Rpc.SNAPSHOT, SnapshotRequest.getDefaultInstance())) {
-      for (SnapshotResponse chunk = stream.next(SourceCluster.TIMEOUT);
+      for (SnapshotResponse chunk = stream.next(timeout);
           chunk != null;
-          chunk = stream.next(SourceCluster.TIMEOUT)) {
+          chunk = stream.next(timeout)) {
         out.write(bytes, chunk.getBlob().asReadOnlyByteBuffer());
         bytes += chunk.getBlob().size();
       }

@@ -37,12 +37,13 @@ public final class SnapshotExport implements Iterator<SnapshotResponse> {
   /**
    * Computes the file layout, which requires a pass over all key-value pairs but not their values.
    *
+   * @param markBytesMax see {@link History#olderPairs}
    * @param isWanted polled throughout; if it returns false, the export stops with a {@link
    *     java.util.concurrent.CancellationException}
    */
-  public SnapshotExport(StoreView view, BooleanSupplier isWanted) {
+  public SnapshotExport(StoreView view, long markBytesMax, BooleanSupplier isWanted) {
     Map<String, Bucket> buckets = new HashMap<>(AuthBuckets.of(view.auth()));
-    buckets.put(KeyBucket.NAME, new KeyBucket(view, isWanted));
+    buckets.put(KeyBucket.NAME, new KeyBucket(view, markBytesMax, isWanted));
     buckets.put(EtcdSchema.META, meta(view));
     buckets.put(EtcdSchema.LEASE, leases(view));
     for (String empty : List.of("alarm", "cluster", "members", "members_removed")) {
@@ -51,7 +52,7 @@ public final class SnapshotExport implements Iterator<SnapshotResponse> {
     file = new BboltWriter(buckets);
     remainingBytes = file.sizeBytes();
     // The buckets hold a reference to each pair in memory, and a copy of the leases and users.
-    long markBytes = view.hasTables() ? Math.min(History.MARK_BYTES_MAX, view.sizeBytes()) : 0;
+    long markBytes = view.hasTables() ? Math.min(markBytesMax, view.sizeBytes()) : 0;
     heapBytes = file.heapBytes() + view.nodeBytes() + markBytes + CHUNK_BYTES;
   }
 

@@ -6,6 +6,7 @@ import dev.balsa.etcd.rpc.HashRequest;
 import dev.balsa.etcd.rpc.HashResponse;
 import dev.balsa.etcd.rpc.SnapshotRequest;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.history.History;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.table.BlockingGuard;
@@ -71,12 +72,17 @@ public final class SnapshotService {
         .setHeader(store.header(view.revision()))
         .setCompactRevision(view.compactRevision() == 0 ? -1 : view.compactRevision())
         .setHashRevision(revision)
-        .setHash(new KeyBucket(view, call::isOpen).hash(revision))
+        .setHash(new KeyBucket(view, markBytes(call), call::isOpen).hash(revision))
         .build();
   }
 
+  /** Leaves half of what the call may reserve for its messages and the nodes of the file. */
+  private static long markBytes(Call call) {
+    return Math.min(History.MARK_BYTES_MAX, call.memory().reservationBytesMax() / 2);
+  }
+
   private static StoreReads.Stream snapshot(Call call, StoreView view) {
-    SnapshotExport export = new SnapshotExport(view, call::isOpen);
+    SnapshotExport export = new SnapshotExport(view, markBytes(call), call::isOpen);
     Iterator<LazyMessage> chunks =
         new Iterator<>() {
           @Override

@@ -3,7 +3,9 @@ package dev.balsa.server.migration;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.ClientSettings;
 import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.AuthenticateRequest;
+import dev.balsa.etcd.rpc.StatusRequest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -19,11 +21,14 @@ import org.jspecify.annotations.Nullable;
  * over to the next. Not thread-safe.
  */
 public final class SourceCluster implements AutoCloseable {
-  static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
   /** The number of consecutive failures, one second apart, after which the import fails. */
   private static final int FAILURES_MAX = 15;
+
+  /** The rate at which even a busy member with a slow disk reads its store. */
+  private static final long SCAN_BYTES_PER_SECOND_MIN = 1 << 20;
 
   /** A retryable operation on one member. */
   interface Attempt<T> {
@@ -51,7 +56,7 @@ public final class SourceCluster implements AutoCloseable {
     this(endpoints, tls, user, TIMEOUT, progress);
   }
 
-  /** Creates a source with the given timeout for each request other than a download. */
+  /** Creates a source with the given timeout for each request other than a download or a hash. */
   public SourceCluster(
       List<InetSocketAddress> endpoints,
       @Nullable SSLContext tls,
@@ -75,6 +80,12 @@ public final class SourceCluster implements AutoCloseable {
       throw new IllegalArgumentException("the user has no password; use NAME:PASSWORD");
     }
     return AuthenticateRequest.newBuilder().setName(parts[0]).setPassword(parts[1]).build();
+  }
+
+  /** Returns how long to wait for a response for which a member must read its entire store. */
+  static Duration scanTimeout(EtcdClient member) {
+    long bytes = member.call(Rpc.STATUS, StatusRequest.getDefaultInstance()).getDbSize();
+    return TIMEOUT.plusSeconds(bytes / SCAN_BYTES_PER_SECOND_MIN);
   }
 
   void report(String line) {

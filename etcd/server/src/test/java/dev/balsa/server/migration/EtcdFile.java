@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.history.History;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.table.BlockCache;
 import dev.balsa.kv.table.TableSettings;
@@ -87,7 +88,7 @@ enum EtcdFile {
 
   static byte[] export(StoreView view) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new SnapshotExport(view, () -> true)
+    new SnapshotExport(view, History.MARK_BYTES_MAX, () -> true)
         .forEachRemaining(piece -> out.writeBytes(piece.getBlob().toByteArray()));
     return out.toByteArray();
   }

@@ -108,4 +108,14 @@ class EtcdMirrorTest {
     assertThatThrownBy(() -> EtcdMirror.follow(source, late, IDLE))
         .hasMessageContaining("compacted its history at revision 3, but the copy is only at 1");
   }
+
+  @Test
+  @SystemTest
+  void waitsLongerForTheScanOfALargerStore() throws IOException {
+    Duration empty = source.withMember(SourceCluster::scanTimeout);
+    for (int i = 0; i < 3; i++) {
+      calls.put("k" + i, "x".repeat(1 << 20), 0);
+    }
+    assertThat(source.withMember(SourceCluster::scanTimeout)).isGreaterThan(empty);
+  }
 }
