@@ -298,15 +298,26 @@ public final class AppliedFiles {
     }
     FileState.Need need = state.need();
     // The files of a snapshot that was received but not restored take space until the next one.
-    long listedIndex = snapshotFiles.index();
     if (need == FileState.Need.EVENTUAL_SNAPSHOT
-        || (exist() && durableIndex < listedIndex && listedIndex < appliedIndex)) {
+        || (exist() && snapshotFiles.index() < appliedIndex && hasUnrestoredSnapshot())) {
       snapshotNanos = Math.min(snapshotNanos, nowNanos + snapshotDelayNanos);
     }
     return need == FileState.Need.SNAPSHOT
         || need == FileState.Need.PAUSE
         || nowNanos >= snapshotNanos
         || !closers.isEmpty();
+  }
+
+  /**
+   * Returns whether the latest snapshot has other files than the state machine uses. A repair can
+   * receive a second snapshot of the same entry. While a job ends, the lists differ only briefly.
+   */
+  private boolean hasUnrestoredSnapshot() {
+    long listedIndex = snapshotFiles.index();
+    return durableIndex < listedIndex
+        || (durableIndex == listedIndex
+            && jobs.isEmpty()
+            && !inUse.list().equals(snapshotFiles.list()));
   }
 
   /** Called after {@link StateMachine#freeze}. Returns the job of that snapshot, if any. */

@@ -343,6 +343,18 @@ class FileStateTest {
     assertThat(machine().applied()).isEqualTo(proposed);
   }
 
+  /** A repair can receive a second snapshot of the entry that it has just restored. */
+  @Test
+  void doesNotKeepTwoSetsOfFilesForTheSameSnapshot() throws IOException {
+    commit(FileMachine.SPILL_COMMANDS);
+    cluster.until("the commands are spilled", () -> machine().inMemory() == 0);
+    member().log().snapshots().files().replace(list(), FileList.EMPTY);
+    commit(1);
+    cluster.advance(25_000);
+    assertThat(list().names()).isEqualTo(machine().files().names());
+    assertThat(stored()).hasSameSizeAs(list().names());
+  }
+
   private String corruptFirstFile() throws IOException {
     String name = list().files().getFirst().fileName();
     Path file = directory.resolve("member-1").resolve(name);
