@@ -35,8 +35,8 @@ import org.junit.jupiter.api.TestFactory;
  * without tables, and {@code -Dbalsa.seeds.levels=true} those without mixed levels.
  */
 class SeedsTest {
-  /** The number of seeds that together must reach every rare event. */
-  private static final int SEEDS_FOR_ALL_MARKS = 3_200;
+  /** The number of seeds that together must reach every rare event, and 100 cluster-hours. */
+  private static final int SEEDS_FOR_ALL_MARKS = 3_500;
 
   private static final List<String> SIMULATED_MODULES =
       List.of("engine/core", "engine/log", "engine/node", "engine/kv", "testing/simulator");
@@ -115,16 +115,19 @@ class SeedsTest {
     if (SEEDS >= SEEDS_FOR_ALL_MARKS) {
       tests.add(
           dynamicTest(
+              "simulated time",
+              () ->
+                  assertThat(total.clusterHours())
+                      .isGreaterThanOrEqualTo(CLUSTER_HOURS_LEAST / (ONLY_TABLES ? 4 : 1))));
+      tests.add(
+          dynamicTest(
               "rare events",
-              () -> {
-                assertThat(total.clusterHours())
-                    .isGreaterThanOrEqualTo(CLUSTER_HOURS_LEAST / (ONLY_TABLES ? 4 : 1));
-                assertThat(tooRare(total))
-                    .as(
-                        "events seen fewer than %d times with -Dbalsa.seeds.from=%d",
-                        TIMES_EACH, first)
-                    .isEmpty();
-              }));
+              () ->
+                  assertThat(tooRare(total))
+                      .as(
+                          "events seen fewer than %d times with -Dbalsa.seeds.from=%d",
+                          TIMES_EACH, first)
+                      .isEmpty()));
     }
     return tests;
   }

@@ -204,6 +204,9 @@ public final class SimNetwork {
       receiver.receive(from, chunk);
       if (process.node().status().messagesDropped() == dropped) {
         link.chunks.arrived(chunk);
+        if (receiver.disk().freeBytes() < chunk.sizes().totalBytes()) {
+          link.chunks.mayNotFit();
+        }
         markBuilds(build(to, from), process.build(), chunk);
       }
     } else {

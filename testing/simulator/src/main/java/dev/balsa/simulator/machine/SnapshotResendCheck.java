@@ -6,7 +6,8 @@ import java.util.ArrayDeque;
 
 /**
  * Checks that a transfer sends each chunk of a snapshot over a link once, unless a chunk was lost,
- * duplicated or reordered. A saturated link or a paused follower does not cause a resend.
+ * duplicated or reordered, or the receiver had no room for it. A saturated link or a paused
+ * follower does not cause a resend.
  */
 final class SnapshotResendCheck {
   private final ArrayDeque<SnapshotChunk> inFlight = new ArrayDeque<>();
@@ -48,5 +49,10 @@ final class SnapshotResendCheck {
       }
       inFlight.remove();
     }
+  }
+
+  /** Records that the snapshot may not fit on the receiver's disk, which then drops its part. */
+  void mayNotFit() {
+    fault = true;
   }
 }
