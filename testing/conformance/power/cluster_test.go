@@ -129,6 +129,11 @@ func (c *cluster) keep(n *node) {
 	}
 }
 
+const (
+	joinFlag        = "--initial-cluster-state=existing"
+	exitUnavailable = 7
+)
+
 func (c *cluster) start(n *node) {
 	n.Flags = slices.Concat([]string{"--data-dir=" + n.dataDir(), "--initial-cluster=" + c.peers}, tableFlags, c.flags, n.extraFlags)
 	n.enabled = true
@@ -189,9 +194,15 @@ func (c *cluster) await(ctx context.Context, attempt func(context.Context) error
 			return err
 		}
 		for _, n := range c.nodes {
-			if n.enabled && !n.mayExit && !n.Running() {
+			if !n.enabled || n.mayExit || n.Running() {
+				continue
+			}
+			// As in etcd, a member without data cannot join before another one listens, and relies on its supervisor.
+			if n.ExitCode() != exitUnavailable || !slices.Contains(n.extraFlags, joinFlag) {
 				return fmt.Errorf("%w: %s, with code %d", errExited, n.Name, n.ExitCode())
 			}
+			c.t.Logf("%s started before the others, and is restarted", n.Name)
+			c.start(n)
 		}
 	}
 }

@@ -323,7 +323,7 @@ func TestMembership(t *testing.T) {
 		add := func(ctx context.Context, victims []*etcdserverpb.Member) (err error) {
 			if victim.mayExit {
 				c.replaceDisk(victim)
-				victim.mayExit, victim.extraFlags = false, []string{"--initial-cluster-state=existing"}
+				victim.mayExit, victim.extraFlags = false, []string{joinFlag}
 			}
 			if len(victims) == 0 {
 				_, err = other.client.MemberAddAsLearner(ctx, []string{victim.PeerURL})
