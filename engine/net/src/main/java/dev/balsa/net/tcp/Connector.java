@@ -14,6 +14,7 @@ import io.netty.channel.epoll.EpollChannelOption;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +94,9 @@ final class Connector {
         .connect(to)
         .addListener((ChannelFuture done) -> {
           if (!done.isSuccess()) {
-            failed.accept(WireFormatException.text(done.cause()));
+            // Netty wraps the error only to append the address, which the caller knows.
+            Throwable cause = Objects.requireNonNullElse(done.cause().getCause(), done.cause());
+            failed.accept(WireFormatException.text(cause));
           }
         });
   }
