@@ -2,6 +2,7 @@ package dev.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.RangeResponse;
 import dev.balsa.kv.RequestBudget;
@@ -111,7 +112,7 @@ class StoreReadsTest {
   }
 
   @Test
-  void onlyAReadThatHasNotStartedTimesOut() throws Exception {
+  void readThatMakesProgressOutlastsTheTimeout() throws Exception {
     CompletableFuture<Boolean> running = new CompletableFuture<>();
     CompletableFuture<Boolean> resumed = new CompletableFuture<>();
     DirectCall slow =
@@ -127,5 +128,48 @@ class StoreReadsTest {
     resumed.complete(true);
     assertThat(response(slow)).isEqualTo("count: 2");
     assertThat(response(waiting)).contains("timed out");
+  }
+
+  @Test
+  void readThatStopsMakingProgressTimesOut() throws Exception {
+    CompletableFuture<Boolean> running = new CompletableFuture<>();
+    CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+    DirectCall stuck =
+        start((view, budget) -> {
+          view.range(SORTED, budget);
+          running.complete(true);
+          resumed.join();
+          return count(SORTED, view, budget);
+        });
+    running.get();
+    loop.submit(stuck::expire).get();
+    loop.submit(stuck::expire).get();
+    resumed.complete(true);
+    assertThat(response(stuck)).contains("timed out");
+  }
+
+  @Test
+  void postponedTimeoutDoesNotEndAResponseThatIsBeingSent() throws Exception {
+    CompletableFuture<Boolean> sending = new CompletableFuture<>();
+    CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+    var pair =
+        dev.balsa.etcd.kv.KeyValue.newBuilder()
+            .setValue(ByteString.copyFromUtf8("x".repeat(100_000)))
+            .build();
+    Iterable<Object> pairs =
+        () -> {
+          sending.complete(true);
+          resumed.join();
+          return List.<Object>of(pair).iterator();
+        };
+    long bytes = LazyMessage.elementBytes(pair.getSerializedSize());
+    DirectCall call =
+        start((_, _) ->
+            LazyMessage.of(
+                RangeResponse.newBuilder(), RangeResponse.KVS_FIELD_NUMBER, pairs, bytes, 0));
+    sending.get();
+    loop.submit(call::expire).get();
+    resumed.complete(true);
+    assertThat(response(call)).contains("xxx");
   }
 }

@@ -66,7 +66,8 @@ public record ServerSettings(
    * @param writeTimeoutMillis how long an HTTP/1.1 client may go without reading any of its
    *     response; 10 to 3,600,000; the default is 10,000
    * @param responseTimeoutMillis how long the member may take to respond; its own timeout is
-   *     shorter, so this only guards against a stuck member; 10 to 3,600,000; the default is 15,000
+   *     shorter, so this only guards against a stuck member. It does not end a read that makes
+   *     progress, a membership change or a defragmentation; 10 to 3,600,000; the default is 15,000
    * @param healthTimeoutMillis how long the read of a health check may take; 10 to 60,000; the
    *     default is 2,000
    */

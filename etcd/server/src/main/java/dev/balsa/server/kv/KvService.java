@@ -111,8 +111,7 @@ public final class KvService {
   }
 
   private LazyMessage message(Call call, ResponseOp response) {
-    return new KvResponses(() -> !call.isOpen())
-        .message(response, store.header(response.revision()));
+    return new KvResponses(call::pollCanceled).message(response, store.header(response.revision()));
   }
 
   /** Validates a read, and reports how stale its result may be. */

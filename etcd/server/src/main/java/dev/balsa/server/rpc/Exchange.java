@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 public abstract class Exchange {
   private static final System.Logger LOG = AsyncLogger.of(Exchange.class);
 
-  private static final int EXPIRY_DELAY_MILLIS = 1_000;
+  /** How long a read that is past its timeout may go without progress. */
+  private static final int PROGRESS_MILLIS = 5_000;
 
   protected final RequestLifecycle lifecycle;
   private final @Nullable Exchange delegate;
@@ -38,7 +39,8 @@ public abstract class Exchange {
   /** Removes the task that this request has queued in a {@link WorkerPool}, if there is one. */
   volatile @Nullable Runnable queued;
 
-  private volatile boolean isReading;
+  private volatile boolean hasProgressed;
+  private volatile boolean isSending;
 
   protected Exchange(ClientAccount client, MemoryAccount memory, EventExecutor executor) {
     this.lifecycle = new RequestLifecycle();
@@ -87,21 +89,36 @@ public abstract class Exchange {
     lifecycle.applied();
   }
 
-  /** Records whether a thread is reading the store for this request. */
-  final void setReading(boolean reading) {
-    isReading = reading;
+  /**
+   * Records that a read for this request is making progress, and returns whether it should stop
+   * because the request has completed.
+   */
+  public final boolean pollCanceled() {
+    if (!hasProgressed) {
+      hasProgressed = true;
+    }
+    return delegate != null ? delegate.pollCanceled() : !isOpen();
+  }
+
+  /** Ends a timeout that {@link #expire} has postponed, because the response is being sent. */
+  final void markSending() {
+    isSending = true;
     if (delegate != null) {
-      delegate.setReading(reading);
+      delegate.markSending();
     }
   }
 
   /**
-   * Fails the request with a timeout. A read that is in progress may finish first, because its
-   * duration depends on the size of the store.
+   * Fails the request with a timeout. A read may continue for as long as it makes progress, because
+   * its duration depends on the size of the store.
    */
   public final void expire() {
-    if (isReading) {
-      var _ = executor.schedule(this::expire, EXPIRY_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+    if (isSending) {
+      return;
+    }
+    if (hasProgressed) {
+      hasProgressed = false;
+      var _ = executor.schedule(this::expire, PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
     } else {
       respond(ApiError.timedOut());
     }

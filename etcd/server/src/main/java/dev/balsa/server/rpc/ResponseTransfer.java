@@ -157,6 +157,7 @@ final class ResponseTransfer {
    * @param messageBytes the memory that the messages occupy; see {@link #charge}
    */
   void start(Iterator<LazyMessage> messages, long messageBytes) {
+    call.markSending();
     boolean unary = call.method().type() == RpcMethod.Type.UNARY;
     Format json = unary ? Format.JSON : Format.JSON_LINES;
     encoder = new MessageEncoder(messages, call.isJson() ? json : Format.GRPC);

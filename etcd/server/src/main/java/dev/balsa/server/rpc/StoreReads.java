@@ -239,8 +239,7 @@ public final class StoreReads {
         sender().retain(view);
       }
       long visitsMax = member.limits().visitedKeysMax();
-      var budget = new RequestBudget(visitsMax, Long.MAX_VALUE, () -> !call.isOpen());
-      call.setReading(true);
+      var budget = new RequestBudget(visitsMax, Long.MAX_VALUE, call::pollCanceled);
       try {
         return read(view, budget.streaming(this::reserveForSort));
       } catch (KvException rejected) {
@@ -253,8 +252,6 @@ public final class StoreReads {
           startAgain();
         }
         return () -> {};
-      } finally {
-        call.setReading(false);
       }
     }
 
