@@ -181,7 +181,7 @@ public final class SoakBench extends Benchmark {
       }
       return "rolling restart";
     }
-    long victim = period / 2 % 2 + 1;
+    long victim = period / 2 % 2 + 1L;
     long leader = period % 2 == 0 ? victim : SURVIVOR;
     var transfer = TransferLeadershipRequest.newBuilder().setTo(leader).build();
     if (cluster.awaitLeader() != leader) {
