@@ -11,7 +11,9 @@ public final class InsecureListenException extends IllegalArgumentException {
         "cannot listen for "
             + whom
             + " on "
-            + HostPort.format(address)
+            + address.getAddress().getHostAddress()
+            + ":"
+            + address.getPort()
             + ": other machines could connect without authentication; configure TLS "
             + "certificates, use a loopback address, or explicitly allow unsafe plaintext");
   }

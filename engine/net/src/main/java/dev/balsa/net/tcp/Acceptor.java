@@ -2,7 +2,6 @@ package dev.balsa.net.tcp;
 
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.net.HostPort;
 import dev.balsa.net.NetLimits;
 import dev.balsa.net.tls.Certificates;
 import dev.balsa.net.tls.SourceCheck;
@@ -154,7 +153,7 @@ final class Acceptor {
   }
 
   private static BindException bindException(InetSocketAddress address, String cause) {
-    String where = HostPort.format(address);
+    String where = address.getAddress().getHostAddress() + ":" + address.getPort();
     if (cause.contains("in use")) {
       return new AddressInUseException(
           "another process is listening on "
