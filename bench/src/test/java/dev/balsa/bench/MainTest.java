@@ -92,7 +92,7 @@ class MainTest {
     }
     // The script starts this one itself, because it is built outside the reactor.
     assertThat(Sources.root().resolve("bin/bench")).content().contains("' curator '*)");
-    commands.removeIf("curator"::equals);
+    commands.removeIf(command -> command.startsWith("curator"));
     assertThat(commands)
         .hasSizeGreaterThan(10)
         .allSatisfy(
