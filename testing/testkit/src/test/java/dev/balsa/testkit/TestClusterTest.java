@@ -191,4 +191,22 @@ class TestClusterTest {
     value.set(2);
     assertThat(cluster.elapsed().minus(before)).isGreaterThan(Duration.ofMillis(200));
   }
+
+  @Test
+  void memberIsReadyAlthoughEveryReadIsSlow(TestCluster cluster) throws InterruptedException {
+    BalsaMember leader = cluster.member(cluster.leader());
+    int slow = cluster.leader() % 3 + 1;
+    cluster.slowDisk(slow, Duration.ofSeconds(2));
+    var unused =
+        leader.async(() -> {
+          for (int i = 0; i < 200; i++) {
+            leader.counter("writes").addAndGet(1);
+            cluster.advance(Duration.ofMillis(100));
+          }
+          return null;
+        });
+    cluster.advance(Duration.ofSeconds(1));
+
+    assertThat(cluster.member(slow).waitUntilReady(Duration.ofSeconds(10))).isTrue();
+  }
 }

@@ -259,10 +259,13 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
     ApplicationThreads threads = member.threads();
     long timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
     long deadlineNanos = threads.nanos() + timeoutNanos;
+    // A read is repeated in case its message was lost, but an earlier one may still succeed.
+    CompletableFuture<Object> ready = new CompletableFuture<>();
     for (long left = timeoutNanos; left > 0; left = deadlineNanos - threads.nanos()) {
-      CompletableFuture<Object> response = member.node().read(Object::new);
-      boolean ended = threads.await(response, Math.min(left, READY_POLL_NANOS));
-      if (ended && !response.isCompletedExceptionally()) {
+      threads.await(
+          member.node().read(Object::new).thenApply(ready::complete),
+          Math.min(left, READY_POLL_NANOS));
+      if (ready.isDone()) {
         return true;
       }
       if (member.node().status().phase() != NodeStatus.Phase.RUNNING) {
