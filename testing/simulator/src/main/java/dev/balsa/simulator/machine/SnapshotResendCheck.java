@@ -1,17 +1,20 @@
 package dev.balsa.simulator.machine;
 
 import dev.balsa.node.PeerMessage.SnapshotChunk;
+import dev.balsa.node.PeerMessage.SnapshotSizes;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a transfer sends each chunk of a snapshot over a link once, unless a chunk was lost,
- * duplicated or reordered, or the receiver had no room for it. A saturated link or a paused
- * follower does not cause a resend.
+ * duplicated or reordered, the receiver had no room for it, or the snapshot's files have changed. A
+ * saturated link or a paused follower does not cause a resend.
  */
 final class SnapshotResendCheck {
   private final ArrayDeque<SnapshotChunk> inFlight = new ArrayDeque<>();
   private long index;
+  private @Nullable SnapshotSizes sizes;
   private long sentEnd;
   private boolean fault;
 
@@ -27,7 +30,12 @@ final class SnapshotResendCheck {
       index = chunk.meta().index();
       sentEnd = 0;
       fault = false;
+    } else if (!chunk.sizes().equals(sizes)) {
+      // The sender has replaced the snapshot's files. A late response to the previous transfer
+      // looks like one to this transfer, and may ask for bytes that the receiver then ignores.
+      fault = true;
     }
+    sizes = chunk.sizes();
     // A probe repeats the first chunk or the last byte.
     boolean repeats =
         chunk.position() > 0 && chunk.position() < sentEnd && chunk.bytes().length() > 1;

@@ -33,6 +33,17 @@ class SnapshotResendCheckTest {
     assertResendIsRejected(6);
   }
 
+  @Test
+  void otherFilesAllowResendOfThatSnapshotOnly() {
+    deliver(chunk(5, new SnapshotSizes(50, 30, 200), 0, 10));
+    check.transferStarts();
+    deliver(chunk(5, 10, 10));
+    deliver(chunk(5, 10, 10));
+
+    deliver(chunk(6, 10, 10));
+    assertResendIsRejected(6);
+  }
+
   private void assertResendIsRejected(long index) {
     assertThatThrownBy(() -> check.sent(1, 2, chunk(index, 10, 10)))
         .hasMessageContaining("byte 10 of the snapshot at entry " + index + " again");
@@ -44,8 +55,11 @@ class SnapshotResendCheckTest {
   }
 
   private static SnapshotChunk chunk(long index, long position, int length) {
+    return chunk(index, new SnapshotSizes(100, 0, 0), position, length);
+  }
+
+  private static SnapshotChunk chunk(long index, SnapshotSizes sizes, long position, int length) {
     SnapshotMeta meta = new SnapshotMeta(index, 1, new Configuration(List.of(1L, 2L)));
-    SnapshotSizes sizes = new SnapshotSizes(100, 0, 0);
     return new SnapshotChunk(1, meta, sizes, position, Bytes.wrap(new byte[length]));
   }
 }
