@@ -75,6 +75,10 @@ class StructuresUnderFaultsTest {
         default -> cluster.slowDisk(victim, Duration.ofMillis(random.nextInt(100)));
       }
     }
+    // Like the other faults, this one must end: with tiny tables, a member can be minutes behind.
+    for (int member = 1; member <= MEMBERS; member++) {
+      cluster.slowDisk(member, Duration.ZERO);
+    }
     cluster.advance(Duration.ofMinutes(1));
     assertThat(outcomes.failures).as("seed %d", seed).isEmpty();
     return outcomes;

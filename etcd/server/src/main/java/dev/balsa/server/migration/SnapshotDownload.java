@@ -54,7 +54,7 @@ public final class SnapshotDownload {
   static long download(EtcdClient member, Path file) throws IOException {
     // After this read, the member has applied every acknowledged write.
     EtcdMirror.revision(member);
-    // Balsa lays out the whole file before it sends the first chunk.
+    // Balsa may scan the whole store before it sends a chunk.
     Duration timeout = SourceCluster.scanTimeout(member);
     Disk disk = FileDisk.at(Objects.requireNonNull(file.toAbsolutePath().getParent()));
     deleteIfExists(disk, file);
