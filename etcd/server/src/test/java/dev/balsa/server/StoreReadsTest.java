@@ -47,6 +47,7 @@ class StoreReadsTest {
           new StoreAccess(served.member(), TestSettings.SERVER, limits.tracker(), readers),
           readers);
   private final List<String> completedOn = new CopyOnWriteArrayList<>();
+  private final CompletableFuture<Boolean> resumed = new CompletableFuture<>();
 
   @BeforeEach
   void fill() {
@@ -74,6 +75,22 @@ class StoreReadsTest {
     return call;
   }
 
+  /** Starts a read of several expensive ranges, which waits after the first until it is resumed. */
+  private DirectCall startPausedRead(int ranges) throws Exception {
+    CompletableFuture<Boolean> running = new CompletableFuture<>();
+    DirectCall call =
+        start((view, budget) -> {
+          for (int i = 0; i < ranges; i++) {
+            view.range(SORTED, budget);
+            running.complete(true);
+            resumed.join();
+          }
+          return count(SORTED, view, budget);
+        });
+    running.get();
+    return call;
+  }
+
   private LazyMessage count(RangeRequest request, StoreView view, RequestBudget budget) {
     long count = view.range(request, budget).count();
     completedOn.add(loop.inEventLoop() ? "loop" : "worker");
@@ -87,18 +104,7 @@ class StoreReadsTest {
 
   @Test
   void expensiveReadWaitsForWorkerWithoutViewAndStopsWhenCanceled() throws Exception {
-    CompletableFuture<Boolean> running = new CompletableFuture<>();
-    CompletableFuture<Boolean> resumed = new CompletableFuture<>();
-    DirectCall canceled =
-        start((view, budget) -> {
-          for (int i = 0; i < 10; i++) {
-            view.range(SORTED, budget);
-            running.complete(true);
-            resumed.join();
-          }
-          return count(SORTED, view, budget);
-        });
-    running.get();
+    DirectCall canceled = startPausedRead(10);
 
     DirectCall waiting = start((view, budget) -> count(SORTED, view, budget));
     assertThat(response(start((view, budget) -> count(FIRST, view, budget)))).isEqualTo("count: 2");
@@ -113,16 +119,7 @@ class StoreReadsTest {
 
   @Test
   void readThatMakesProgressOutlastsTheTimeout() throws Exception {
-    CompletableFuture<Boolean> running = new CompletableFuture<>();
-    CompletableFuture<Boolean> resumed = new CompletableFuture<>();
-    DirectCall slow =
-        start((view, budget) -> {
-          view.range(SORTED, budget);
-          running.complete(true);
-          resumed.join();
-          return count(SORTED, view, budget);
-        });
-    running.get();
+    DirectCall slow = startPausedRead(1);
     DirectCall waiting = start((view, budget) -> count(SORTED, view, budget));
     loop.submit(() -> List.of(slow, waiting).forEach(DirectCall::expire)).get();
     resumed.complete(true);
@@ -132,16 +129,7 @@ class StoreReadsTest {
 
   @Test
   void readThatStopsMakingProgressTimesOut() throws Exception {
-    CompletableFuture<Boolean> running = new CompletableFuture<>();
-    CompletableFuture<Boolean> resumed = new CompletableFuture<>();
-    DirectCall stuck =
-        start((view, budget) -> {
-          view.range(SORTED, budget);
-          running.complete(true);
-          resumed.join();
-          return count(SORTED, view, budget);
-        });
-    running.get();
+    DirectCall stuck = startPausedRead(1);
     loop.submit(stuck::expire).get();
     loop.submit(stuck::expire).get();
     resumed.complete(true);
@@ -151,7 +139,6 @@ class StoreReadsTest {
   @Test
   void postponedTimeoutDoesNotEndAResponseThatIsBeingSent() throws Exception {
     CompletableFuture<Boolean> sending = new CompletableFuture<>();
-    CompletableFuture<Boolean> resumed = new CompletableFuture<>();
     var pair =
         dev.balsa.etcd.kv.KeyValue.newBuilder()
             .setValue(ByteString.copyFromUtf8("x".repeat(100_000)))
