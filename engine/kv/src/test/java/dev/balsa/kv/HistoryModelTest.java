@@ -11,6 +11,7 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.testing.FaultsTest;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
@@ -32,6 +33,7 @@ class HistoryModelTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
+  @FaultsTest
   void changesLeasesAndPastRevisionsMatchModel(long seed) throws IOException {
     Random random = new Random(seed);
     Fixtures.Requests requests = new Fixtures.Requests(seed);

@@ -40,6 +40,7 @@ class PastRevisionTest {
 
   @ParameterizedTest
   @CsvSource({"1, 900, 5, 64", "2, 1500, 40, 64", "3, 10000, 1000, 256"})
+  @FaultsTest
   void readsMatchCopiesAndCostTheSameWithTables(
       long seed, int steps, int spillChanges, int blockBytes) {
     SplittableRandom random = new SplittableRandom(seed);

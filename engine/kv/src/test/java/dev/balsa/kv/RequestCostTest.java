@@ -30,6 +30,7 @@ import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.table.BlockCache;
 import dev.balsa.kv.table.TableSettings;
+import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Counts the work of every kind of request, on stores that cache nothing. */
+@FaultsTest
 class RequestCostTest {
   private static final int OWN_KEYS = 200;
   private static final int SMALL = 1_000;

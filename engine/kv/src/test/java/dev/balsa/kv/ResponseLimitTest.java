@@ -29,6 +29,7 @@ import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.kv.table.TableSettings;
+import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -71,6 +72,7 @@ class ResponseLimitTest {
   }
 
   @Test
+  @FaultsTest
   void waiterReceivesLargeResponseWithoutCopiesAndResultsAgree() {
     Fixtures.Log inMemory = new Fixtures.Log(TableSettings.IN_MEMORY);
     Fixtures.Log other = new Fixtures.Log();

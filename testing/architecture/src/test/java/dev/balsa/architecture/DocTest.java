@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the links, test names and versions in the documentation are valid. */
+@LintTest
 final class DocTest {
   private static final Path ROOT = Sources.root();
   private static final Pattern RELATIVE_LINK =

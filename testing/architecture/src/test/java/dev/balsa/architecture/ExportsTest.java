@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaType;
+import dev.balsa.testing.LintTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Keeps the exported API small and self-contained. */
+@LintTest
 final class ExportsTest {
   private static final int TYPES_MAX = 100;
   private static final Pattern AUTOMATIC = Pattern.compile("<Automatic-Module-Name>(.*?)<");

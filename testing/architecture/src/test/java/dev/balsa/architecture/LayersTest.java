@@ -8,10 +8,12 @@ import static dev.balsa.architecture.Modules.MAIN;
 import static dev.balsa.architecture.Modules.in;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.LintTest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The dependencies between directories, modules and packages, as ARCHITECTURE.md shows them. */
+@LintTest
 final class LayersTest {
   private static final List<String> LAYERS =
       List.of(

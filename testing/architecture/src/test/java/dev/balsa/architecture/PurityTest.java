@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchCondition;
+import dev.balsa.testing.LintTest;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * The same events must give the same effects in every run, both on the JVM and in a browser. The
  * Checkstyle rule {@code portable} covers the keywords that break this.
  */
+@LintTest
 final class PurityTest {
   private static final ArchCondition<JavaClass> DETERMINISTIC =
       avoid(

@@ -4,6 +4,7 @@ import static dev.balsa.architecture.Modules.MAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import dev.balsa.testing.LintTest;
 import dev.balsa.testing.Sources;
 import java.io.File;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles the snippets in the Javadoc of the exported types and in the library's guide. */
+@LintTest
 final class SnippetsTest {
   private static final Pattern SNIPPET = Pattern.compile("\\{@snippet\\s*:");
   private static final List<String> JDK_PACKAGES =

@@ -3,6 +3,7 @@ package dev.balsa.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import dev.balsa.testing.LintTest;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testing.Sources;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** Tests the test-support module, which cannot have tests because all tests depend on it. */
+@LintTest
 final class TestSupportTest {
   @Test
   void aTestRunsUnderATimeout() {

@@ -8,6 +8,7 @@ import static dev.balsa.architecture.Modules.TESTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import dev.balsa.testing.LintTest;
 import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Keeps the quick tier quick, and test results independent of the clock and the machine. */
+@LintTest
 final class TiersTest {
   /** Fixtures that use child processes, external tools or real timers. */
   private static final List<String> SLOW_FIXTURES =

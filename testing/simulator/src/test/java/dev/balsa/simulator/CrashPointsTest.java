@@ -10,7 +10,6 @@ import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimDisk;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
-import dev.balsa.testing.QuickTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.Test;
  * the unfinished write, and a second start recovers the same state. The steps are recorded in a
  * simulated cluster and cover votes, appends, truncations, new segments and crash recovery.
  */
-@QuickTest
 @FaultsTest
 class CrashPointsTest {
   private static final int IMAGES = Effort.choose(2_000, 20_000, 200_000);

@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.simulator.plan.Plan;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
-import dev.balsa.testing.QuickTest;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a seed always produces the same run, so that failures are reproducible. */
-@QuickTest
 @FaultsTest
 class DeterminismTest {
   private static final int SEEDS = Effort.choose(5, 50, 500);

@@ -6,12 +6,14 @@ import dev.balsa.log.CorruptLogException;
 import dev.balsa.simulator.machine.OpenedLog;
 import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.marks.SimMarks;
+import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a running member detects corruption in unread data within a bounded time. */
+@FaultsTest
 class ScrubTest {
   private static final int SEEDS = 24;
   private static final int WRITES = 24;

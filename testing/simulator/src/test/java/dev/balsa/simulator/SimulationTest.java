@@ -8,12 +8,14 @@ import dev.balsa.simulator.Simulation.Options;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.marks.MarkCounts;
 import dev.balsa.simulator.plan.Plan;
+import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
+@FaultsTest
 class SimulationTest {
   private static final long SHORT_NANOS = 5_000_000_000L;
 

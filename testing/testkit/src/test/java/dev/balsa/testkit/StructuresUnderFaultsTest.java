@@ -10,7 +10,6 @@ import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.IdGenerator;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
-import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +26,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Applications on all members share a structure while members are killed, paused and isolated. */
 @FaultsTest
-@QuickTest
 class StructuresUnderFaultsTest {
 
   private static final int MEMBERS = 3;

@@ -11,6 +11,7 @@ import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.table.MemoryFiles;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.kv.watch.WatchRequest.Option;
+import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ class WatchModelTest {
   private record Cursor(WatchRequest request, long next) {}
 
   @Test
+  @FaultsTest
   void everyMessageIsExactlyTheNextPartOfTheHistory() throws IOException {
     for (int seed = 0; seed < 400; seed++) {
       try {

@@ -10,6 +10,7 @@ import dev.balsa.log.Sectors;
 import dev.balsa.log.disk.Checksum;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.listing.LogScanner;
+import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -36,6 +37,7 @@ public class CorruptionTest {
   }
 
   @Test
+  @FaultsTest
   void rejectsBitFlipInAnySignificantByte() throws IOException {
     for (String name : segments(workload.disk)) {
       int used = usedBytes(name);

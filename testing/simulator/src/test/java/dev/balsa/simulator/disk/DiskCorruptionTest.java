@@ -11,6 +11,7 @@ import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@FaultsTest
 class DiskCorruptionTest {
   private static final int TRIES = 400;
   private static final LogSettings SETTINGS =

@@ -6,14 +6,12 @@ import dev.balsa.simulator.Report;
 import dev.balsa.simulator.Swarm;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
-import dev.balsa.testing.QuickTest;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that the seeds used for mutants pass on unmodified code. */
-@QuickTest
 @FaultsTest
 class MutantSeedsTest {
   private static final int SEEDS = Effort.choose(5, 50, Mutant.SEEDS_HARD);

@@ -6,6 +6,7 @@ import dev.balsa.simulator.CorruptionKinds;
 import dev.balsa.simulator.Scenario;
 import dev.balsa.simulator.SlowDisks;
 import dev.balsa.simulator.marks.SimMarks;
+import dev.balsa.testing.FaultsTest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Scenarios for durability and disk faults. */
+@FaultsTest
 class DurabilityStoriesTest {
   static List<String> corruptionKinds() {
     return CorruptionKinds.names();

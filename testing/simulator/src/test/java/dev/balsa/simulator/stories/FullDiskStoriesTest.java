@@ -9,12 +9,14 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.simulator.Scenario;
 import dev.balsa.simulator.machine.Incarnation;
+import dev.balsa.testing.FaultsTest;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scenarios for full disks. */
+@FaultsTest
 class FullDiskStoriesTest {
   private static final String LONG = "v".repeat(1000);
   private static final int WRITES_MAX = 100;

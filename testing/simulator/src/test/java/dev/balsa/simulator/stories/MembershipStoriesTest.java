@@ -6,11 +6,13 @@ import dev.balsa.core.Configuration;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.node.RequestException;
 import dev.balsa.simulator.MembershipSteps;
+import dev.balsa.testing.FaultsTest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Scenarios for membership changes. */
+@FaultsTest
 class MembershipStoriesTest {
   /**
    * Known bug: two successive leaders appended different changes and formed disjoint majorities

@@ -3,12 +3,14 @@ package dev.balsa.simulator.stories;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.simulator.Scenario;
+import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Scenarios for reads. */
+@FaultsTest
 class ReadStoriesTest {
   /** Known bug: a new leader served stale reads before the first entry of its term committed. */
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.RequestException;
 import dev.balsa.simulator.Scenario;
+import dev.balsa.testing.FaultsTest;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * Checks under power failures that the default settings provide guarantees for which other
  * libraries require tuning. The README lists these guarantees.
  */
+@FaultsTest
 class SafeByDefaultTest {
   @Test
   void acknowledgedWriteSurvivesPowerFailureOfAllMachines() {

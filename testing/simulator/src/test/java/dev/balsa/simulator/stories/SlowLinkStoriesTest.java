@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.simulator.Scenario;
 import dev.balsa.simulator.SlowLinks;
+import dev.balsa.testing.FaultsTest;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** A lagging follower catches up over a saturated link without wasting bandwidth. */
+@FaultsTest
 class SlowLinkStoriesTest {
   private static final int VALUES = 100;
   private static final int VALUE_BYTES = 1500;

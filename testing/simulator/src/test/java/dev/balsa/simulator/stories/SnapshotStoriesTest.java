@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.log.snapshots.SnapshotHeader;
 import dev.balsa.simulator.Scenario;
+import dev.balsa.testing.FaultsTest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Scenarios for snapshots and compacted logs. */
+@FaultsTest
 class SnapshotStoriesTest {
   private static final String DISCARDED = "log discarded up to a snapshot";
   private static final String SENT = "follower needs discarded entries, snapshot sent";

@@ -14,7 +14,6 @@ import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.DistributedSet;
 import dev.balsa.recipes.MapChange;
 import dev.balsa.testing.FaultsTest;
-import dev.balsa.testing.QuickTest;
 import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.RecipeRun.Program;
 import dev.balsa.testkit.SeededClusters;
@@ -40,7 +39,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Model-based tests of the recipes that do not use a hold. */
 @FaultsTest
-@QuickTest
 class DataSeedsTest {
   /** Checks that calls receive consecutive sequence numbers, starting at 1. */
   private static final class Sequence {

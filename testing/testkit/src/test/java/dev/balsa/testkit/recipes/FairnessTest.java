@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.Balsa;
 import dev.balsa.recipes.DistributedValue;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +25,7 @@ class FairnessTest {
 
   @ParameterizedTest
   @CsvSource({"1, false", "2, false", "3, true"})
+  @FaultsTest
   void membersShareTheUpdatesAndClientsMakeProgress(long seed, boolean inTransaction) {
     try (TestCluster cluster = new TestCluster(3, seed)) {
       cluster.leader();

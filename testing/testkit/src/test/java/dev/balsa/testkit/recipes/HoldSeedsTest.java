@@ -11,7 +11,6 @@ import dev.balsa.recipes.DistributedReadWriteLock;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.testing.FaultsTest;
-import dev.balsa.testing.QuickTest;
 import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.RecipeRun.Program;
 import java.time.Duration;
@@ -29,7 +28,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the invariants of the recipes that rely on the member's lease. */
 @FaultsTest
-@QuickTest
 class HoldSeedsTest {
   /**
    * All holds of one name. A lost hold is never regained, so a check per grant finds any overlap.

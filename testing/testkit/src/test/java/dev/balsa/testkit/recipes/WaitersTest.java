@@ -26,6 +26,7 @@ import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import dev.balsa.testkit.recipes.MeteredBackend.Work;
@@ -124,6 +125,7 @@ class WaitersTest {
 
   @ParameterizedTest
   @EnumSource
+  @FaultsTest
   void workPerGrantDoesNotGrowWithWaiters(Recipe recipe) throws Exception {
     serve(recipe, FEW, () -> {}, () -> {});
     Map<Work, Long> few = new EnumMap<>(work);
