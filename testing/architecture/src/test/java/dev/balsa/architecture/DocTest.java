@@ -121,7 +121,6 @@ final class DocTest {
   }
 
   @Test
-  @LintTest
   void pagesAndExamplesHaveTheVersionOfTheBuild() throws Exception {
     Process check =
         new ProcessBuilder(ROOT.resolve("bin/set-version").toString(), "--check")
