@@ -161,6 +161,13 @@ final class Models {
               .allowing(TIMEOUT, HEARTBEAT, LOSE)
               .reaching(Mark.CHANGE_TAKEN_OVER, Mark.CONFIGURATION_TRUNCATED, Mark.LEADER_LEFT)
               .upTo(2),
+          // The remaining voter and the two that leave can form disjoint majorities.
+          new Model("shrink", 3)
+              .withTarget(1)
+              .startingWith(ONE_LEADER)
+              .allowing(CHANGE, TIMEOUT, LOSE)
+              .reaching(Mark.CHANGE_TAKEN_OVER, Mark.CONFIGURATION_TRUNCATED)
+              .upTo(3),
           new Model("transfer", 3)
               .withLowPriority()
               .startingWith(ONE_LEADER + "heartbeat 1\n".repeat(23))

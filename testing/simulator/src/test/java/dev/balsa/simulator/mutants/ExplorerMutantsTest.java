@@ -51,7 +51,7 @@ class ExplorerMutantsTest {
                   "forwarded-figure-8",
                   "forwarded-changes")),
           Map.entry("Leadership", List.of("disconnects", "transfer")),
-          Map.entry("Membership", List.of("membership", "joint")),
+          Map.entry("Membership", List.of("membership", "joint", "shrink")),
           Map.entry("Cluster levels", List.of("membership")),
           Map.entry("Full disks", List.of("full-disks")),
           Map.entry("Data loss and rejoining", List.of("membership")),
