@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.BalsaStartException.Kind;
+import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
@@ -148,6 +149,9 @@ class RejoiningTest {
                 one.transferLeadership(3);
                 return true;
               } catch (UnknownOutcomeException timedOut) {
+                return false;
+              } catch (RejectedException rejected) {
+                assertThat(rejected).matches(ThreeMembers::reportsSilentTarget);
                 return false;
               }
             });

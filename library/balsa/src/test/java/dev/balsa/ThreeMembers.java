@@ -67,7 +67,7 @@ public final class ThreeMembers implements AutoCloseable {
                   other
                       .raftNode()
                       .transferLeadership(to.identity().memberId())
-                      .exceptionally(ThreeMembers::ignoreTimeout));
+                      .exceptionally(ThreeMembers::ignorePause));
             }
           }
           return to.isLeader();
@@ -75,15 +75,20 @@ public final class ThreeMembers implements AutoCloseable {
   }
 
   /**
-   * Returns 0 if a leadership transfer failed because it took longer than one election timeout,
-   * which a pause can cause, and rethrows any other failure.
+   * Returns 0 if a leadership transfer failed because the target was silent for an election
+   * timeout, before or during the transfer, and rethrows any other failure.
    */
-  static long ignoreTimeout(Throwable failure) {
+  private static long ignorePause(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause instanceof RequestException.Unknown) {
+    if (cause instanceof RequestException.Unknown || reportsSilentTarget(cause)) {
       return 0;
     }
     throw new CompletionException(cause);
+  }
+
+  /** Returns whether a transfer was rejected because its target is paused or not yet connected. */
+  static boolean reportsSilentTarget(@Nullable Throwable failure) {
+    return String.valueOf(failure).contains("has been unresponsive for an election timeout");
   }
 
   /**
