@@ -4,15 +4,16 @@ import dev.balsa.log.Disk;
 import dev.balsa.log.Sectors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the last segment durable without allocating space, if a copy does not fit (rule D6). */
 final class InPlaceRenewal {
   /*
-   * Sector writes are atomic, so rewriting a sector with its own content cannot harm it. The rest
-   * is ordered so that a crash leaves what SegmentScan classifies as a torn write: the sectors
-   * after the valid part lose their stamps before their content, and a torn batch gets its shorter
-   * header only after that.
+   * A crash must leave what SegmentScan classifies as a torn write, although a kill can stop a write
+   * at any byte. The stamps that show the tear therefore keep their values, because a mix of two
+   * valid stamps is invalid. All other sectors after the last complete batch lose their stamps
+   * before their content changes, so the rest of a torn batch is written like any new batch.
    */
   private static final int PAGE_BYTES = 4096;
 
@@ -30,19 +31,31 @@ final class InPlaceRenewal {
     Disk.File file = disk.openForWriting(SegmentHeader.fileName(header.id()));
     boolean complete = false;
     try {
-      int restBytes = rest == null ? 0 : rest.remaining();
-      int validBytes = Sectors.position(end + restBytes);
-      rewrite(file, header, 0, validBytes, false);
-      rewrite(file, header, validBytes, header.segmentBytes(), true);
+      Sectors own = new Sectors(header.owner(), header.id());
+      Sectors unwritten = new Sectors(header.owner(), 0);
+      rewrite(file, 0, Sectors.position(end), own::fill);
+      rewrite(
+          file,
+          Sectors.position(end),
+          header.segmentBytes(),
+          (sector, position) -> {
+            long stamp = sector.getLong(Sectors.CONTENT_BYTES);
+            if (!own.isUnwritten(stamp, position / Sectors.SECTOR_BYTES)) {
+              unwritten.fill(sector, position);
+            }
+          });
       file.sync();
-      erase(file, header, validBytes);
+      int restBytes = rest == null ? 0 : rest.remaining();
+      byte[] zeros = new byte[Sectors.CONTENT_BYTES];
+      rewrite(
+          file,
+          Sectors.position(end + restBytes),
+          header.segmentBytes(),
+          (sector, position) -> sector.put(0, zeros));
       file.sync();
       if (rest != null) {
         ByteBuffer sectors = ByteBuffer.allocate(Sectors.position(restBytes)).put(rest);
-        new Sectors(header.owner(), header.id()).stamp(sectors, end, restBytes);
-        file.write(Sectors.position(end), sectors.slice(0, Sectors.SECTOR_BYTES));
-        file.sync();
-        file.write(Sectors.position(end), sectors);
+        file.write(Sectors.position(end), own.stamp(sectors, end, restBytes));
         file.sync();
       }
       disk.sync();
@@ -55,27 +68,17 @@ final class InPlaceRenewal {
     }
   }
 
-  private static void rewrite(
-      Disk.File file, SegmentHeader header, int from, int to, boolean asUnwritten)
+  /** Reads each sector between two file positions, changes it, and writes it back. */
+  private static void rewrite(Disk.File file, int from, int to, ObjIntConsumer<ByteBuffer> change)
       throws IOException {
-    Sectors unwritten = new Sectors(header.owner(), 0);
     ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);
-    for (int at = from; at < to; at += PAGE_BYTES) {
-      file.read(at, page.clear().limit(Math.min(PAGE_BYTES, to - at)));
+    for (int position = from; position < to; position += PAGE_BYTES) {
+      file.read(position, page.clear().limit(Math.min(PAGE_BYTES, to - position)));
       page.flip();
-      if (asUnwritten) {
-        unwritten.fill(page, at);
+      for (int at = 0; at < page.limit(); at += Sectors.SECTOR_BYTES) {
+        change.accept(page.slice(at, Sectors.SECTOR_BYTES), position + at);
       }
-      file.write(at, page);
-    }
-  }
-
-  private static void erase(Disk.File file, SegmentHeader header, int from) throws IOException {
-    Sectors unwritten = new Sectors(header.owner(), 0);
-    ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);
-    for (int at = from; at < header.segmentBytes(); at += PAGE_BYTES) {
-      unwritten.fill(page.clear().limit(Math.min(PAGE_BYTES, header.segmentBytes() - at)), at);
-      file.write(at, page);
+      file.write(position, page);
     }
   }
 }

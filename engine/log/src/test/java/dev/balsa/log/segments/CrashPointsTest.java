@@ -8,6 +8,7 @@ import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
 import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.DiskFullException;
+import dev.balsa.log.Sectors;
 import dev.balsa.log.faults.CrashOutcome;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
@@ -15,8 +16,8 @@ import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -121,9 +122,10 @@ public class CrashPointsTest {
   }
 
   /** The same holds if the disk is too full for a copy, so that recovery writes in place. */
-  @Test
-  void recoversFromCrashDuringRecoveryOnFullDisk() throws IOException {
-    Workload workload = Workload.run(9, 12, false);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void recoversFromCrashDuringRecoveryOnFullDisk(boolean snapshots) throws IOException {
+    Workload workload = Workload.run(snapshots ? 10 : 9, snapshots ? 20 : 12, snapshots);
     MemoryDisk disk = new MemoryDisk();
     for (int i = 0; i < workload.operations.size(); i++) {
       Operation operation = workload.operations.get(i);
@@ -165,6 +167,9 @@ public class CrashPointsTest {
       assertSurvivesPowerFailure(disk, state.with(next));
     }
     for (Operation operation : operations) {
+      if (operation instanceof Operation.Write write) {
+        recoversFromKillInEachSector(workload, replayed, write, at);
+      }
       replayed.redo(operation);
       String when = "power failure in recovery, after " + operation;
       for (MemoryDisk cut : cuts(replayed)) {
@@ -172,6 +177,32 @@ public class CrashPointsTest {
       }
       recovers(workload, replayed.afterPowerFailure(CrashOutcome.random(crashPoints)), at, when);
     }
+  }
+
+  /** A kill can stop a write anywhere, even within a batch header or a stamp. */
+  private void recoversFromKillInEachSector(
+      Workload workload, MemoryDisk disk, Operation.Write write, int at) throws IOException {
+    for (int sector = 0; sector < write.bytes().length(); sector += Sectors.SECTOR_BYTES) {
+      if (!changesSector(disk, write, sector)) {
+        continue;
+      }
+      for (int offset : List.of(BatchFrame.HEAD_BYTES / 2, Sectors.SECTOR_BYTES - 1)) {
+        MemoryDisk killed = disk.copy();
+        killed.redo(write, sector + offset);
+        String when = "killed in recovery, in " + write + " after " + (sector + offset) + " bytes";
+        recovers(workload, killed, at, when);
+      }
+    }
+  }
+
+  private static boolean changesSector(MemoryDisk disk, Operation.Write write, int sector)
+      throws IOException {
+    MemoryDisk before = disk.copy();
+    MemoryDisk after = disk.copy();
+    before.redo(write, sector);
+    after.redo(write, sector + Sectors.SECTOR_BYTES);
+    return disk.list().stream()
+        .anyMatch(name -> !Arrays.equals(before.bytes(name), after.bytes(name)));
   }
 
   private static void assertSurvivesPowerFailure(MemoryDisk disk, State state) throws IOException {
