@@ -116,11 +116,16 @@ public final class DiskCorruption {
       return false;
     }
     byte[] bytes = place.file.durable(from, to);
-    bytes[place.position - from] ^= (byte) (1 << random.below(Byte.SIZE));
+    int first = place.position - from;
+    // Most of a small batch is padding, in which a flip has no effect.
+    while (first > 0 && bytes[first] == 0) {
+      first--;
+    }
+    bytes[first] ^= (byte) (1 << random.below(Byte.SIZE));
     for (int more = random.below(BITS_MAX); more > 0; more--) {
       // Skip the first byte so that its flip cannot be undone.
       int other = random.below(bytes.length);
-      if (other != place.position - from) {
+      if (other != first) {
         bytes[other] ^= (byte) (1 << random.below(Byte.SIZE));
       }
     }
@@ -238,7 +243,7 @@ public final class DiskCorruption {
 
   private record Place(Inode file, int position) {}
 
-  /** Returns a random position, preferring recently written ones. */
+  /** Returns a random position, preferring recent writes, and above all the last one. */
   private Place place(List<Inode> live) {
     List<Synced> some = new ArrayList<>();
     for (Synced write : last) {
@@ -247,7 +252,7 @@ public final class DiskCorruption {
       }
     }
     if (!some.isEmpty() && random.below(4) > 0) {
-      Synced write = random.pick(some);
+      Synced write = random.below(2) == 0 ? some.getLast() : random.pick(some);
       return new Place(write.file, write.position + random.below(write.length));
     }
     Inode file = random.pick(live);

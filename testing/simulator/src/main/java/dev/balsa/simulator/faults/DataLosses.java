@@ -37,16 +37,21 @@ final class DataLosses {
             .noneMatch(each -> each.loss().isLost() || each.disk().corruption() != null);
   }
 
-  /** Corrupts a disk once it is idle and contains a suitable target. */
+  /** Corrupts a disk once it is idle and contains a suitable target, and may restart it. */
   void corrupt(SimMachine machine, CorruptionKind kind, SeededRandom own) {
     corrupt(machine, kind, own, 0);
   }
 
   private void corrupt(SimMachine machine, CorruptionKind kind, SeededRandom own, int tried) {
-    if (!nemesis.isOver()
-        && world.atlas().admits(machine.member())
-        && !(isNextNoticed() && machine.loss().corrupt(kind))
-        && tried < TRIES_MAX) {
+    if (nemesis.isOver() || !world.atlas().admits(machine.member())) {
+      return;
+    }
+    if (isNextNoticed() && machine.loss().corrupt(kind)) {
+      // Only corruption in the last segment can pass for a torn write, and that is soon sealed.
+      if (machine.isUp() && own.below(2) == 0) {
+        nemesis.killed(machine, own, false);
+      }
+    } else if (tried < TRIES_MAX) {
       world.at(
           world.nowNanos() + own.below(electionNanos / 4),
           () -> corrupt(machine, kind, own, tried + 1));

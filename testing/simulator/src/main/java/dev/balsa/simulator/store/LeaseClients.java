@@ -3,16 +3,19 @@ package dev.balsa.simulator.store;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.Lease;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.responses.LeaseGrantResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimClock;
 import dev.balsa.simulator.invariants.InvariantViolation;
+import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.marks.SimMarks;
@@ -29,6 +32,7 @@ import java.util.function.Supplier;
 final class LeaseClients {
   private static final int LEASES = 3;
   private static final int KEYS = 6;
+  private static final long GRANT_TOGETHER_MILLIS = 5_000;
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000_000_000;
   private static final long END_NANOS_MAX = 120 * SECOND;
@@ -50,6 +54,7 @@ final class LeaseClients {
 
   void begin() {
     calls.repeat(random.logUniform(100, 1_000), this::ask);
+    calls.repeat(GRANT_TOGETHER_MILLIS, this::grantTogether);
   }
 
   private void ask() {
@@ -68,6 +73,20 @@ final class LeaseClients {
         });
   }
 
+  /** Grants two more leases with a key each. Nobody renews them, so they expire in one tick. */
+  private void grantTogether() {
+    if (stopped) {
+      return;
+    }
+    Incarnation process = calls.process();
+    for (long id = LEASES + 1; id <= LEASES + 2; id++) {
+      Bytes key = ExpectedRevisions.key("together/" + id);
+      calls.propose(process, new LeaseGrantRequest(id, 1), Caller.TRUSTED);
+      calls.propose(
+          process, new PutRequest(key, Bytes.EMPTY, id, false, false, false), Caller.TRUSTED);
+    }
+  }
+
   /** Checks the result of one applied entry. */
   void applied(Request request, Response response, StoreView before, StoreView after) {
     if (response instanceof LeaseGrantResponse grant) {
@@ -76,6 +95,9 @@ final class LeaseClients {
       renew.ids().forEach(id -> renewedNanos.put(id, world.nowNanos()));
     }
     after.leases().all().forEach(lease -> checkRemainingTime(lease, after.logTimeMillis()));
+    if (request instanceof TickRequest && after.revision() > before.revision() + 1) {
+      world.mark(SimMarks.LEASES_EXPIRED_TOGETHER);
+    }
     for (Lease lease : before.leases().all()) {
       if (after.leases().get(lease.id()) == null
           && !request.equals(new LeaseRevokeRequest(lease.id()))) {
