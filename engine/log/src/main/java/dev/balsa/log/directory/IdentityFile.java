@@ -94,6 +94,7 @@ final class IdentityFile {
     }
     rejectUnlessUsable(directory, newest, clusterId, memberId, segment);
     IdentityFile file = new IdentityFile(disk, newest.equals(a) ? 0 : 1, newest);
+    file.renewCurrentSlot();
     file.start(a != null && b != null, segment != null, random);
     return file;
   }
@@ -250,6 +251,19 @@ final class IdentityFile {
         identity.bootCounter(),
         identity.incarnations(),
         bootstrapId);
+  }
+
+  /**
+   * Makes the current slot durable before the other one is overwritten. After a kill or a failed
+   * sync, it may exist only in the page cache (rule D6). Its bytes do not change, so it cannot
+   * tear.
+   */
+  private void renewCurrentSlot() throws IOException {
+    try (Disk.File file = disk.openForWriting(NAMES.get(currentSlot))) {
+      file.write(0, newest.encode());
+      file.sync();
+    }
+    disk.sync();
   }
 
   private void start(boolean otherIntact, boolean logMade, LongSupplier random) throws IOException {

@@ -22,18 +22,20 @@ final class InPlaceRenewal {
   /**
    * Rewrites the valid part of the segment and erases the rest.
    *
-   * @param end the offset just past the last complete batch
-   * @param rest a batch with the valid records of the torn batch at {@code end}, if there are any
+   * @param valid the scanned content up to the end of the last complete batch. It is not read
+   *     again, because the cache may since have dropped the pages of a failed sync
+   * @param rest a batch with the valid records of the torn batch that follows, if there are any
    * @return the segment, open for writing
    */
-  static Disk.File run(Disk disk, SegmentHeader header, int end, @Nullable ByteBuffer rest)
+  static Disk.File run(Disk disk, SegmentHeader header, ByteBuffer valid, @Nullable ByteBuffer rest)
       throws IOException {
     Disk.File file = disk.openForWriting(SegmentHeader.fileName(header.id()));
     boolean complete = false;
     try {
       Sectors own = new Sectors(header.owner(), header.id());
       Sectors unwritten = new Sectors(header.owner(), 0);
-      rewrite(file, 0, Sectors.position(end), own::fill);
+      int end = valid.remaining();
+      write(file, own, 0, valid);
       rewrite(
           file,
           Sectors.position(end),
@@ -54,8 +56,7 @@ final class InPlaceRenewal {
           (sector, position) -> sector.put(0, zeros));
       file.sync();
       if (rest != null) {
-        ByteBuffer sectors = ByteBuffer.allocate(Sectors.position(restBytes)).put(rest);
-        file.write(Sectors.position(end), own.stamp(sectors, end, restBytes));
+        write(file, own, end, rest);
         file.sync();
       }
       disk.sync();
@@ -65,6 +66,18 @@ final class InPlaceRenewal {
       if (!complete) {
         file.close();
       }
+    }
+  }
+
+  /** Stamps whole sectors of content and writes them at an offset. */
+  private static void write(Disk.File file, Sectors own, int offset, ByteBuffer content)
+      throws IOException {
+    ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);
+    int pageContentBytes = Sectors.contentBytes(PAGE_BYTES);
+    for (int at = 0; at < content.limit(); at += pageContentBytes) {
+      int length = Math.min(pageContentBytes, content.limit() - at);
+      page.clear().put(0, content, at, length);
+      file.write(Sectors.position(offset + at), own.stamp(page, offset + at, length));
     }
   }
 

@@ -179,7 +179,8 @@ public final class Recovery {
       segment.fill(header.segmentBytes());
     } catch (DiskFullException full) {
       next.markDiskFull();
-      return InPlaceRenewal.run(disk, header, end(last), rest == null ? null : bytes(rest, last));
+      ByteBuffer valid = last.file().content().slice(0, end(last));
+      return InPlaceRenewal.run(disk, header, valid, rest == null ? null : bytes(rest, last));
     }
     return copied(segment, last, rest);
   }

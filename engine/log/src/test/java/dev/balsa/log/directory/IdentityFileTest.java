@@ -31,6 +31,9 @@ class IdentityFileTest {
   private static final Path NOWHERE = Path.of("data");
   private static final Bootstrap BOOTSTRAP = Bootstrap.of(1, List.of(1L, 2L, 3L));
 
+  /** A write that stops here leaves the new checksum with the old content. */
+  private static final int TORN_BYTES = 12;
+
   @Test
   void bootCounterNeverRegressesAfterCrash() throws IOException {
     MemoryDisk disk = new MemoryDisk();
@@ -154,6 +157,38 @@ class IdentityFileTest {
         before.redo(first.get(i));
       }
     }
+  }
+
+  @Test
+  void survivesPowerFailureAfterRepeatedKills() throws IOException {
+    MemoryDisk disk = new MemoryDisk();
+    killRepeatedly(disk, 0, 2);
+    killRepeatedly(disk, open(disk).identity().bootCounter(), 3);
+  }
+
+  /** Tries every sequence of starts that complete or are killed, and then cuts the power. */
+  private static void killRepeatedly(MemoryDisk disk, long usedBoot, int starts)
+      throws IOException {
+    for (CrashOutcome fate :
+        List.of(CrashOutcome.ALL_LOST, CrashOutcome.END_LOST, CrashOutcome.NAMES_LOST)) {
+      assertThat(open(disk.afterPowerFailure(fate)).identity().bootCounter())
+          .isGreaterThan(usedBoot);
+    }
+    if (starts == 0) {
+      return;
+    }
+    MemoryDisk replayed = disk.copy();
+    for (Operation operation : operations(disk.copy())) {
+      if (operation instanceof Operation.Write write) {
+        MemoryDisk torn = replayed.copy();
+        torn.redo(write, TORN_BYTES);
+        killRepeatedly(torn, usedBoot, starts - 1);
+      }
+      replayed.redo(operation);
+      killRepeatedly(replayed, usedBoot, starts - 1);
+    }
+    MemoryDisk completed = disk.copy();
+    killRepeatedly(completed, open(completed).identity().bootCounter(), starts - 1);
   }
 
   @Test

@@ -139,8 +139,26 @@ public class CrashPointsTest {
         crashesDuringRecoveryOnFullDisk(workload, disk.copy(), i + 1);
         MemoryDisk failedSync = disk.copy();
         failedSync.forgetUnsynced(write.file());
+        recoversDespiteEviction(failedSync.copy());
         crashesDuringRecoveryOnFullDisk(workload, failedSync, i + 1);
       }
+    }
+  }
+
+  /** The cache may drop the pages of a failed sync after recovery has read them. */
+  private static void recoversDespiteEviction(MemoryDisk disk) throws IOException {
+    MemoryDisk durable = disk.afterPowerFailure(CrashOutcome.BYTES_LOST);
+    disk.listen(operation -> {
+      if (operation instanceof Operation.Create create && SegmentHeader.isNew(create.name())) {
+        disk.listen(later -> {});
+        for (String name : disk.list()) {
+          disk.put(name, durable.bytes(name));
+        }
+        throw new DiskFullException("no space left on device");
+      }
+    });
+    try (SegmentedLog log = SegmentedLog.open(disk, Workload.SETTINGS)) {
+      assertSurvivesPowerFailure(disk, State.of(log));
     }
   }
 
