@@ -28,6 +28,10 @@ import picocli.CommandLine;
 /** Tests that the lab survives stalled nodes and its own interrupted runs. */
 @SystemTest
 class LabRecoveryTest {
+  /** This warning is true if a slow machine makes the test's pause outlast a handshake's limit. */
+  private static final String PAUSE_WARNING =
+      ".*\\RWARNING: member \\d at \\S+ may be paused or overloaded: no handshake response .*\\R";
+
   @TempDir private Path directory;
 
   /** The lab starts nodes with its own command line, so it needs a separate process. */
@@ -70,7 +74,8 @@ class LabRecoveryTest {
         .containsPattern("note This run had \\d+ elections instead of 2")
         .contains("rejoined as a follower");
     for (long node : layout.nodes()) {
-      assertThat(Files.readString(layout.hidden("node" + node + ".err"))).isEmpty();
+      String errors = Files.readString(layout.hidden("node" + node + ".err"));
+      assertThat(errors.replaceAll(PAUSE_WARNING, "")).isEmpty();
     }
   }
 
