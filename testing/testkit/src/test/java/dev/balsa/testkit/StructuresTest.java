@@ -18,7 +18,9 @@ import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedSet;
 import dev.balsa.recipes.IdGenerator;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -159,6 +161,26 @@ class StructuresTest {
 
   @Test
   void transactionRetriesIfReadKeyChanged(TestCluster cluster) {
+    BalsaMember member = cluster.member(1);
+    DistributedMap<String, Integer> map = member.map("m", Integer.class);
+    map.put("a", 1);
+    List<Integer> seen = new ArrayList<>();
+    member.transaction(tx -> {
+      seen.add(Objects.requireNonNullElse(map.within(tx).get("a"), 0));
+      if (seen.size() == 1) {
+        cluster.member(2).map("m", Integer.class).put("a", 2);
+      } else if (seen.size() == 2) {
+        cluster.member(2).map("m", Integer.class).remove("a");
+      }
+      map.within(tx).put("copy", seen.getLast());
+      return seen.size();
+    });
+    assertThat(seen).containsExactly(1, 2, 0);
+    assertThat(map.get("copy")).isZero();
+  }
+
+  @Test
+  void transactionRetriesIfCountedKeysChanged(TestCluster cluster) {
     BalsaMember member = cluster.member(1);
     DistributedMap<String, Integer> map = member.map("m", Integer.class);
     map.put("b", 1);

@@ -15,7 +15,7 @@ final class MutantsOfSnapshots {
 
   static final List<Mutant> ALL =
       List.of(
-          usual(
+          hard(
               "M29",
               "snapshot older than the commit index accepted",
               CORE + "Follower.java",
