@@ -88,7 +88,7 @@ public final class SimNetwork {
     return links[(int) MemberId.number(from)][(int) MemberId.number(to)];
   }
 
-  /** Called when a leader starts to send a snapshot. */
+  /** Called when a leader starts to send a snapshot, or a member is asked for one. */
   void transferStarts(long from, long to) {
     link(from, to).chunks.transferStarts();
   }
@@ -210,6 +210,9 @@ public final class SimNetwork {
         markBuilds(build(to, from), process.build(), chunk);
       }
     } else {
+      if (message instanceof PeerMessage.SnapshotRequest) {
+        transferStarts(to, from);
+      }
       receiver.receive(from, message);
     }
   }

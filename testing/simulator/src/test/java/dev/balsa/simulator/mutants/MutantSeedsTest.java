@@ -34,6 +34,12 @@ class MutantSeedsTest {
         Effort.choose(1, 5, Mutant.SEEDS_USUAL));
   }
 
+  /** A late request starts a second transfer, which then gets a late response to the first. */
+  @Test
+  void requestedTransferMayStartAnywhere() throws InterruptedException {
+    run(new MutantSeeds(true, false), 135, 1);
+  }
+
   @Test
   void unmutatedCodePassesWithMixedLevels() throws InterruptedException {
     run(
