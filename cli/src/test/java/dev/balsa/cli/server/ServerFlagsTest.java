@@ -62,6 +62,15 @@ class ServerFlagsTest {
         .isEqualTo(new Advertisement("a", List.of("http://localhost:2379"), List.of()));
   }
 
+  @ParameterizedTest
+  @CsvSource({"1000, 7000", "50000, 105000"})
+  void healthCheckWaitsAsLongAsOtherReads(int electionMillis, int requestMillis) throws Exception {
+    var timeouts = config("--election-timeout " + electionMillis).settings().timeouts();
+    assertThat(timeouts.healthTimeoutMillis())
+        .isEqualTo(requestMillis)
+        .isLessThan(timeouts.responseTimeoutMillis());
+  }
+
   @Test
   void flagsBecomeSettings() throws Exception {
     String line =

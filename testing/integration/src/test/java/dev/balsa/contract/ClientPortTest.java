@@ -101,6 +101,20 @@ class ClientPortTest extends ContractSuite {
   }
 
   @Test
+  void opensOnMemberWithLargestLimits(@TempDir Path directory) {
+    try (BalsaMember member =
+            Balsa.builder()
+                .members("127.0.0.1:" + Ports.reserve())
+                .directory(directory)
+                .requestTimeout(Duration.ofHours(1))
+                .maxRequestBytes(32 << 20)
+                .start();
+        Balsa client = client(List.of(openPort(member))).connect()) {
+      assertThat(client.counter("a").addAndGet(1)).isEqualTo(1);
+    }
+  }
+
+  @Test
   void insecurePortListensOnAnyAddress() {
     BalsaMember member = startMembers(1).getFirst();
     try (var port = ClientPort.openInsecurePlaintext(member, new InetSocketAddress(0));

@@ -67,9 +67,9 @@ public record ServerSettings(
    *     response; 10 to 3,600,000; the default is 10,000
    * @param responseTimeoutMillis how long the member may take to respond; its own timeout is
    *     shorter, so this only guards against a stuck member. It does not end a read that makes
-   *     progress, a membership change or a defragmentation; 10 to 3,600,000; the default is 15,000
-   * @param healthTimeoutMillis how long the read of a health check may take; 10 to 60,000; the
-   *     default is 2,000
+   *     progress, a membership change or a defragmentation; 10 to 7,200,000; the default is 15,000
+   * @param healthTimeoutMillis how long the read of a health check may take; 10 to 3,600,000; the
+   *     default is 5,000
    */
   @RecordBuilder
   public record Timeouts(
@@ -83,8 +83,8 @@ public record ServerSettings(
       Check.range("idleTimeoutMillis", idleTimeoutMillis, 10, HOUR_MILLIS);
       Check.range("requestTimeoutMillis", requestTimeoutMillis, 10, HOUR_MILLIS);
       Check.range("writeTimeoutMillis", writeTimeoutMillis, 10, HOUR_MILLIS);
-      Check.range("responseTimeoutMillis", responseTimeoutMillis, 10, HOUR_MILLIS);
-      Check.range("healthTimeoutMillis", healthTimeoutMillis, 10, 60_000);
+      Check.range("responseTimeoutMillis", responseTimeoutMillis, 10, 2 * HOUR_MILLIS);
+      Check.range("healthTimeoutMillis", healthTimeoutMillis, 10, HOUR_MILLIS);
     }
   }
 
@@ -101,7 +101,7 @@ public record ServerSettings(
             /* requestTimeoutMillis= */ 20_000,
             /* writeTimeoutMillis= */ 10_000,
             /* responseTimeoutMillis= */ 15_000,
-            /* healthTimeoutMillis= */ 2_000),
+            /* healthTimeoutMillis= */ 5_000),
         RateLimits.DEFAULT,
         GrpcSettings.DEFAULT,
         new ServiceSettings(
@@ -125,14 +125,19 @@ public record ServerSettings(
   }
 
   /**
-   * Returns a copy whose limits accommodate a member's largest and slowest request.
+   * Returns a copy whose limits accommodate a member's largest and slowest request. As in etcd, a
+   * health check waits as long as any other read, so a member that serves reads is healthy.
    *
    * @param commandBytes the member's maximum command size; a command is one third larger as JSON
    * @param requestMillis the member's request timeout
    */
   public ServerSettings withCapacityFor(int commandBytes, int requestMillis) {
     int responseMillis = Math.max(timeouts.responseTimeoutMillis(), 2 * requestMillis);
+    int healthMillis = Math.max(timeouts.healthTimeoutMillis(), requestMillis);
     return withBodyBytesMax(Math.max(bodyBytesMax, commandBytes / 3 * 4 + 512 * KIB))
-        .withTimeouts(timeouts.withResponseTimeoutMillis(responseMillis));
+        .withTimeouts(
+            timeouts
+                .withResponseTimeoutMillis(responseMillis)
+                .withHealthTimeoutMillis(healthMillis));
   }
 }
