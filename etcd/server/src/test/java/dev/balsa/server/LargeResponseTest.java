@@ -46,7 +46,9 @@ class LargeResponseTest {
 
   @AutoClose
   private final GrpcTestServer port =
-      new GrpcTestServer(TestSettings.SERVER.withMemoryBytes(4 << 20));
+      new GrpcTestServer(
+          new TestServer(
+              TestSettings.SERVER.withMemoryBytes(4 << 20), TestSettings.PAUSE_TOLERANT_CLOCK));
 
   private final List<RawHttp> stalled = new ArrayList<>();
 

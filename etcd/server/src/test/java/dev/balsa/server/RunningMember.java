@@ -6,6 +6,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.net.Security;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.rpc.ServedMember;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.function.LongSupplier;
 
 /** A real single-member cluster in this process, listening on a free client port. */
 public final class RunningMember implements AutoCloseable {
@@ -26,10 +28,14 @@ public final class RunningMember implements AutoCloseable {
   }
 
   public RunningMember(Path directory, ServerSettings settings) throws IOException {
-    this(config().directory(directory), settings);
+    this(directory, settings, System::nanoTime);
   }
 
-  private RunningMember(MemberConfig config, ServerSettings settings) {
+  public RunningMember(Path directory, ServerSettings settings, LongSupplier nanoClock) {
+    this(config().directory(directory), settings, nanoClock);
+  }
+
+  private RunningMember(MemberConfig config, ServerSettings settings, LongSupplier nanoClock) {
     EventHub events = new EventHub(1, Bytes::utf8);
     member = config.observer(events).start(1);
     if (TestConfiguration.CURRENT.upgraded()) {
@@ -39,7 +45,9 @@ public final class RunningMember implements AutoCloseable {
         ApiServers.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             ServedMember.of(member, events),
-            settings);
+            settings,
+            new Security.LoopbackOnly(),
+            nanoClock);
   }
 
   /** Starts a member that is restored from the snapshot of the {@link AgedCluster}. */
@@ -48,7 +56,7 @@ public final class RunningMember implements AutoCloseable {
     MemberConfig config =
         config().settings(TestSettings.MEMBER.withMemory(AgedCluster.MEMORY)).directory(directory);
     AgedCluster.restore(snapshot, config, directory);
-    return new RunningMember(config, settings);
+    return new RunningMember(config, settings, System::nanoTime);
   }
 
   private static MemberConfig config() {

@@ -11,6 +11,7 @@ import dev.balsa.server.config.ServiceSettings;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.TestConfiguration;
 import dev.balsa.testing.TinyTables;
+import java.util.function.LongSupplier;
 
 /** Settings whose timeouts do not expire during a test, unless the test is about them. */
 public final class TestSettings {
@@ -22,6 +23,12 @@ public final class TestSettings {
    * the JVM is paused.
    */
   public static final int PAUSE_TOLERANT_MILLIS = 5_000;
+
+  /**
+   * The clock of a server whose memory budget a test exhausts. It is ten times slower than real
+   * time, so that a client counts as stalled only after {@link #PAUSE_TOLERANT_MILLIS}.
+   */
+  public static final LongSupplier PAUSE_TOLERANT_CLOCK = () -> System.nanoTime() / 10;
 
   private static final long HEAP_BYTES = 2L << 30;
 

@@ -52,13 +52,14 @@ class WatchServiceTest {
   private final EtcdCalls client = new EtcdCalls(member.address());
 
   @BeforeAll
-  static void start(@TempDir Path directory) throws IOException {
+  static void start(@TempDir Path directory) {
     member =
         new RunningMember(
             directory,
             TestSettings.SERVER
                 .withMemoryBytes(MEMORY_BYTES)
-                .withServices(TestSettings.SERVER.services().withWatchProgressMillis(50)));
+                .withServices(TestSettings.SERVER.services().withWatchProgressMillis(50)),
+            TestSettings.PAUSE_TOLERANT_CLOCK);
   }
 
   @AfterEach
