@@ -1,6 +1,5 @@
 package dev.balsa.server.cluster;
 
-import dev.balsa.core.HardState;
 import dev.balsa.core.RoleName;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
@@ -115,9 +114,9 @@ final class LeaderChanges {
       return new ChangeOutcome.Rejected(ClusterChange.LEARNER_NOT_READY);
     }
     if (change.kind() == ClusterChange.Kind.REMOVE && change.id() == status.member()) {
-      // A leader that removed itself would stop before it could respond.
-      node.transferLeadership(HardState.NONE).get();
-      return new ChangeOutcome.Retry();
+      // A leader that removed itself would stop before it could respond. Nothing has been proposed
+      // yet, so the removal can be retried whatever the outcome of the transfer.
+      return node.transferLeadership().handle((_, _) -> new ChangeOutcome.Retry()).get();
     }
     return null;
   }
