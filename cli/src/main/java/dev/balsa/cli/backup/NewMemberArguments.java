@@ -97,6 +97,11 @@ final class NewMemberArguments {
     return member;
   }
 
+  /** Returns the value of {@code --data-dir}. */
+  Path directory() {
+    return directory;
+  }
+
   /** Returns whether the directory is missing, empty or left over from an interrupted command. */
   boolean isEmpty() throws IOException {
     return StagedDirectory.isEmpty(memberDirectory());
@@ -125,7 +130,7 @@ final class NewMemberArguments {
     } catch (CorruptLogException e) {
       throw new Failure(
           ExitCode.CORRUPT,
-          "Nothing can be salvaged without %s, which is corrupt: %s. Use another member or backup."
+          "Nothing can be salvaged, because %s is damaged: %s. Use another member or backup."
               .formatted(e.file(), e.why()));
     }
   }

@@ -43,7 +43,8 @@ import picocli.CommandLine.Spec;
       "  balsa restore monday --data-dir new --id 1 --members 1=10.0.0.1:2380",
       "  balsa restore damaged --salvage --data-dir new",
       "",
-      "Exit codes: 1 the original cluster is still running, 5 corrupt backup. See "
+      "Exit codes: 1 the original cluster is still running, 5 corrupt backup, 17 the salvage "
+          + "lost data. See "
           + "docs/server/backup.md."
     })
 public final class RestoreCommand implements Callable<Integer> {
@@ -111,6 +112,7 @@ public final class RestoreCommand implements Callable<Integer> {
     JsonWriter result = new JsonWriter().number("member", member.member());
     String restored;
     String losses = "";
+    ExitCode code = ExitCode.DONE;
     if (salvages) {
       if (toIndex != null || !FileChecks.isDirectory(source)) {
         throw new IllegalArgumentException(
@@ -122,8 +124,10 @@ public final class RestoreCommand implements Callable<Integer> {
           count(salvage.store().view().keyCount(), "key")
               + " as of entry "
               + salvage.appliedIndex();
-      losses = SalvageReport.text(salvage);
-      SalvageReport.addTo(result, salvage);
+      SalvageReport report = new SalvageReport(salvage, target.directory());
+      losses = report.text();
+      report.addTo(result);
+      code = salvage.isComplete() ? ExitCode.DONE : ExitCode.SALVAGE_INCOMPLETE;
     } else if (FileChecks.isDirectory(source)) {
       LogBackup backup = LogBackup.open(source, Build.current().highestLevel());
       long last = Objects.requireNonNullElse(toIndex, backup.lastIndex());
@@ -146,7 +150,7 @@ public final class RestoreCommand implements Callable<Integer> {
         .getOut()
         .println(
             json ? result.end() : "Restored " + restored + ".\n" + losses + target.next(member));
-    return ExitCode.DONE.number();
+    return code.number();
   }
 
   /** Returns a number with its noun, such as "1 key" or "2 keys". */

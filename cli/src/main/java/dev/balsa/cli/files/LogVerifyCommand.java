@@ -115,6 +115,7 @@ final class LogVerifyCommand implements Callable<Integer> {
       }
       case LogItem.HardStateChanged changed -> {}
       case LogItem.StartMoved startMoved -> {}
+      case LogItem.Gap gap -> {}
       case LogItem.SnapshotFound found -> {
         Segment stand = new Segment(found.file(), 1);
         stand.entries = found.meta().index();

@@ -22,6 +22,7 @@ public enum Faq {
   ADDRESS_UNUSABLE("an-address-cannot-be-used"),
   CORRUPT("a-log-is-corrupt"),
   UNSUPPORTED_FORMAT("the-data-has-an-unsupported-format"),
+  SALVAGE_INCOMPLETE("a-salvage-is-incomplete"),
   UPGRADE_BLOCKED("the-cluster-level-cannot-be-raised"),
   WRONG_IDENTITY("a-data-directory-belongs-to-another-member"),
   CERTIFICATES("certificates-cannot-be-used"),

@@ -69,8 +69,10 @@ class SalvageTest {
   }
 
   private static JsonNode json(Run run) {
-    assertThat(run.code()).as(run.err()).isZero();
-    return JsonMapper.shared().readTree(run.out());
+    assertThat(run.code()).as(run.err()).isIn(0, 17);
+    JsonNode result = JsonMapper.shared().readTree(run.out());
+    assertThat(result.get("complete").asBoolean()).isEqualTo(run.code() == 0);
+    return result;
   }
 
   private static String key(JsonNode base64) {
@@ -98,6 +100,7 @@ class SalvageTest {
   void losesOnlyTheKeyWhoseValueIsDamaged() throws IOException {
     damage("data", ".state", "DAMAGED");
     JsonNode result = json(salvage("data", "--json"));
+    assertThat(result.get("complete").asBoolean()).isFalse();
     assertThat(result.get("logComplete").asBoolean()).isTrue();
     assertThat(result.get("lostRanges")).isEmpty();
     assertThat(result.get("lostKeys")).hasSize(1);
@@ -118,7 +121,7 @@ class SalvageTest {
     damage("backup", ".segment", "FIRST");
     assertThat(salvage("backup", "--force").out())
         .contains("No entry after", "log is corrupt", "Any key may be stale")
-        .containsPattern("Possibly stale: the key .*kept");
+        .containsPattern("key possibly stale: .*kept");
     try (EmbeddedMember restored = cluster.directory(directory.resolve("new")).start(1)) {
       assertThat(restored.machine(Sum.class).apply(1000L)).isEqualTo(1011);
       var names = restored.map("names", String.class);
@@ -129,15 +132,52 @@ class SalvageTest {
   }
 
   @Test
-  void stopsAtEntryThatNeedsDamagedKeyTable() throws IOException {
-    damage("backup", "keys", "balsatb");
-    JsonNode result = json(salvage("backup", "--json"));
-    assertThat(result.get("logComplete").asBoolean()).isFalse();
-    assertThat(result.get("staleRanges").valueStream().map(range -> key(range.get("key"))))
-        .satisfiesExactly(
-            key -> assertThat(key).contains("recent"), key -> assertThat(key).contains("kept"));
-    assertThat(result.get("lostRanges").toString())
-        .isEqualTo("[{\"key\":\"\",\"rangeEnd\":\"AA==\"}]");
+  void losesNothingWithTheKeyTables() throws IOException {
+    for (String name : FileDisk.at(directory.resolve("backup")).list()) {
+      if (name.startsWith("keys")) {
+        Files.delete(directory.resolve("backup").resolve(name));
+      }
+    }
+    Run run = salvage("backup", "--force");
+    assertThat(run.code()).isZero();
+    assertThat(run.out()).contains("No loss was found");
+    assertThat(directory.resolve("new/salvage-report.txt")).doesNotExist();
+    try (EmbeddedMember restored = cluster.directory(directory.resolve("new")).start(1)) {
+      assertThat(restored.machine(Sum.class).apply(1000L)).isEqualTo(1111);
+      assertThat(restored.map("names", String.class).get("kept")).isEqualTo("SECOND");
+    }
+  }
+
+  @Test
+  void keepsTheKeysOfALostSnapshotAndNamesWhatWasInIt() throws IOException {
+    for (String name : FileDisk.at(directory.resolve("data")).list()) {
+      if (name.endsWith(".snap")) {
+        Files.delete(directory.resolve("data").resolve(name));
+      }
+    }
+    damage("data", ".segment", "outdated");
+    Run run = salvage("data", "--force");
+    assertThat(run.code()).as(run.err()).isEqualTo(17);
+    assertThat(run.out())
+        .contains("2 keys possibly stale", "AUTHENTICATION IS DISABLED", "state machines, their");
+    try (EmbeddedMember restored = cluster.directory(directory.resolve("new")).start(1)) {
+      assertThat(restored.map("names", String.class).get("kept")).isEqualTo("intact");
+    }
+  }
+
+  @Test
+  void printsTheCountsFirstAndSavesLongLists() throws IOException {
+    try (EmbeddedMember former = cluster.directory(directory.resolve("data")).start(1)) {
+      for (int i = 0; i < 40; i++) {
+        former.map("names", String.class).put("later-" + i, "value");
+      }
+    }
+    damage("data", ".segment", "FIRST");
+    Run run = salvage("data", "--force");
+    assertThat(run.code()).as(run.err()).isEqualTo(17);
+    assertThat(run.out().lines().limit(3)).last().asString().contains("41 keys possibly stale");
+    assertThat(run.out()).contains("and 31 more", "salvage-report.txt").doesNotContain("later-39");
+    assertThat(directory.resolve("new/salvage-report.txt")).content().contains("later-39");
   }
 
   @Test

@@ -46,8 +46,12 @@ public final class SkippedRequests {
   public List<KeyRange> staleRanges(StoreView damaged, StoreView copy, boolean hasUnknown) {
     // A tick also ends the leases that were already due.
     long nowMillis = logTimeMillis < 0 ? -1 : Math.max(logTimeMillis, damaged.logTimeMillis());
-    for (Lease lease : damaged.leases().all()) {
-      if (revokedLeases.contains(lease.id()) || lease.expiryMillis() <= nowMillis) {
+    for (Lease lease : copy.leases().all()) {
+      // The copy also has the leases that only their keys still name.
+      Lease original = damaged.leases().get(lease.id());
+      if (original == null
+          || revokedLeases.contains(lease.id())
+          || original.expiryMillis() <= nowMillis) {
         copy.leases().keys(lease.id()).forEach(key -> ranges.add(KeyRange.of(key, Bytes.EMPTY)));
       }
     }

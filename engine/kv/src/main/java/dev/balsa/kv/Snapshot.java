@@ -1,5 +1,6 @@
 package dev.balsa.kv;
 
+import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.MalformedBytesException;
@@ -9,19 +10,19 @@ import dev.balsa.kv.codec.SnapshotOutput;
 import dev.balsa.kv.history.History;
 import dev.balsa.kv.history.HistorySnapshot;
 import dev.balsa.kv.keys.KeyIndex;
-import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.table.Mark;
 import dev.balsa.kv.table.Table;
 import dev.balsa.kv.table.TableName;
 import dev.balsa.kv.table.TableSet;
-import dev.balsa.kv.table.TableSettings;
 import dev.balsa.kv.tree.TreeBuilder;
 import dev.balsa.log.UnsupportedFormatException;
-import dev.balsa.log.files.StateFiles;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -34,18 +35,22 @@ public final class Snapshot {
   /*
    * Format, with numbers encoded by ByteWriter:
    * - "balsakv" and the cluster level in one byte; everything after it may differ between levels
-   * - applied index and revision
-   * - log time, leases, alarms, members and quotas (ControlState)
-   * - 0, or 1 if the pairs and the history are in tables
+   * - the head:
+   *   - applied index and revision
+   *   - log time, leases, alarms, members and quotas (ControlState)
+   *   - 0, or 1 if the pairs and the history are in tables
+   *   - number of pairs
    * - history (HistorySnapshot)
-   * - number of pairs
-   * - each pair, in key order: length-prefixed key and value, create revision, mod revision,
-   *   version, lease and sub-revision
+   * - groups of pairs in key order. A pair has a length-prefixed key and value, create revision,
+   *   mod revision, version, lease and sub-revision
    * - state hash
    * - CRC32C of all preceding bytes
    *
-   * With tables, totals take the place of the history and the pairs: the leases' totals, the
-   * history's totals, and the number, size and hash of the pairs.
+   * With tables, there is no history and no group. Instead, the head ends with the leases' totals,
+   * the history's totals, and the number, size and hash of the pairs.
+   *
+   * A Mark precedes the head and each group. The label of the head is empty. That of a group has the
+   * number of pairs before it and through it, and whether it is the last group.
    *
    * The checksum detects corruption after writing. The state hash is recomputed from the decoded
    * pairs, so it also detects a field that the format or the reader omits.
@@ -54,46 +59,77 @@ public final class Snapshot {
   /** The maximum number of pairs in a store. */
   static final int PAIRS_MAX = Integer.MAX_VALUE;
 
+  /** The number that identifies the marks of a snapshot, which must be equal on all members. */
+  static final long FILE_ID = 0;
+
   private static final Bytes MAGIC = Bytes.utf8("balsakv");
+
+  /** The approximate size of a group, which is what a salvage loses with one damaged bit. */
+  private static final int GROUP_BYTES = 4096;
+
+  /** Finds the tables of a snapshot. */
+  interface Tables {
+    /**
+     * Returns the tables of the given revision, or null if the caller has none.
+     *
+     * @throws IllegalArgumentException if a file is not a table
+     */
+    @Nullable TableSet at(long revision);
+  }
+
+  /** What precedes the totals or the history. */
+  record Head(long appliedIndex, long revision, ControlState control, boolean hasTables) {}
 
   private Snapshot() {}
 
-  private static SnapshotOutput writeHead(int level, StoreView view, OutputStream to)
-      throws IOException {
-    SnapshotOutput out = new SnapshotOutput(to);
-    for (int i = 0; i < MAGIC.length(); i++) {
-      out.buffer().octet(MAGIC.at(i));
+  private static SnapshotOutput writeHead(
+      int level, StoreView view, boolean hasTables, OutputStream to) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    SnapshotOutput head = new SnapshotOutput(bytes);
+    head.buffer().varint(view.appliedIndex()).varint(view.revision());
+    view.control().write(head);
+    head.buffer().octet(hasTables ? 1 : 0);
+    if (hasTables) {
+      view.leases().writeTotals(head);
+      History history = view.history();
+      head.buffer().varint(history.compactRevision());
+      head.buffer().varint(history.size()).varint(history.sizeBytes());
+      head.buffer().varint(view.keyCount()).varint(view.pairBytes()).varint(view.hash());
+    } else {
+      head.buffer().varint(view.keyCount());
     }
-    out.buffer().octet(level);
-    out.buffer().varint(view.appliedIndex());
-    out.buffer().varint(view.revision());
-    view.control().write(out);
+    head.flush();
+    SnapshotOutput out = new SnapshotOutput(to);
+    out.buffer().raw(MAGIC).octet(level);
+    writeMarked(Bytes.EMPTY, Bytes.wrap(bytes.toByteArray()), out);
     return out;
+  }
+
+  private static void writeMarked(Bytes label, Bytes block, SnapshotOutput out) throws IOException {
+    out.buffer().raw(Mark.encode(FILE_ID, label, block)).raw(block);
+    out.flushIfFull();
   }
 
   /** Writes what remains of a view after its spill. */
   static void writeWithoutTables(int level, StoreView view, OutputStream to) throws IOException {
-    SnapshotOutput out = writeHead(level, view, to);
-    out.buffer().octet(1);
-    view.leases().writeTotals(out);
-    History history = view.history();
-    out.buffer().varint(history.compactRevision());
-    out.buffer().varint(history.size()).varint(history.sizeBytes());
-    out.buffer().varint(view.keyCount()).varint(view.pairBytes()).varint(view.hash());
+    SnapshotOutput out = writeHead(level, view, /* hasTables= */ true, to);
     out.buffer().varint(view.stateHash());
     out.end();
   }
 
   /** Writes the entire view. */
   static void write(int level, StoreView view, OutputStream to) throws IOException {
-    SnapshotOutput out = writeHead(level, view, to);
-    out.buffer().octet(0);
-    try {
-      HistorySnapshot.write(view.history(), out);
-      out.buffer().varint(view.keyCount());
-      view.tree().scan(KeyRange.ALL, pair -> PairCodec.write(view.load(pair), out));
-    } catch (UncheckedIOException failed) {
-      throw failed.getCause();
+    SnapshotOutput out = writeHead(level, view, /* hasTables= */ false, to);
+    HistorySnapshot.write(view.history(), out);
+    ByteWriter group = new ByteWriter(GROUP_BYTES);
+    Iterator<KeyValue> pairs = view.tree().iterator();
+    for (long count = 0; pairs.hasNext(); group.clear()) {
+      ByteWriter label = new ByteWriter(8).varint(count);
+      for (; pairs.hasNext() && group.length() < GROUP_BYTES; count++) {
+        PairCodec.write(view.load(pairs.next()), group);
+      }
+      label.varint(count).octet(pairs.hasNext() ? 0 : 1);
+      writeMarked(label.written(), group.written(), out);
     }
     out.buffer().varint(view.stateHash());
     out.end();
@@ -102,39 +138,21 @@ public final class Snapshot {
   /**
    * Reads a view, consuming the entire stream.
    *
-   * @param files the files of the snapshot, or null if the caller has none
    * @param beforeKeys receives a history that is in tables, before any key table is read
    * @param isDamaged whether to read no key table, and so accept damaged ones
    * @throws IOException if the stream cannot be read or does not contain exactly one view
    */
   static StoreView read(
-      InputStream from,
-      @Nullable StateFiles files,
-      TableSettings settings,
-      Consumer<History> beforeKeys,
-      boolean isDamaged)
+      InputStream from, Tables tables, Consumer<History> beforeKeys, boolean isDamaged)
       throws IOException {
     SnapshotInput in = new SnapshotInput(from);
     readFormat(in);
-    long appliedIndex = in.varint("the applied index", 0, Long.MAX_VALUE);
-    long revision = in.varint("the revision", 1, Long.MAX_VALUE);
-    ControlState control = readControl(in);
-    StoreView view;
-    if (in.varint("the marker of tables", 0, 1) == 0) {
-      view = readPairs(in, appliedIndex, revision, control);
-    } else if (files == null) {
-      throw in.malformed("cannot be read without its tables");
-    } else {
-      view =
-          readTotals(
-              in,
-              appliedIndex,
-              revision,
-              control,
-              open(in, files, settings),
-              beforeKeys,
-              isDamaged);
-    }
+    skipMark(in);
+    Head head = readHead(in);
+    StoreView view =
+        head.hasTables
+            ? readTotals(in, head, tables, beforeKeys, isDamaged)
+            : readPairs(in, head.appliedIndex, head.revision, head.control);
     long written = in.varint();
     in.end();
     if (view.stateHash() != written) {
@@ -145,24 +163,45 @@ public final class Snapshot {
     return view;
   }
 
-  private static TableSet open(SnapshotInput in, StateFiles files, TableSettings settings)
-      throws IOException {
+  static Head readHead(SnapshotInput in) throws IOException {
+    return new Head(
+        in.varint("the applied index", 0, Long.MAX_VALUE),
+        in.varint("the revision", 1, Long.MAX_VALUE),
+        readControl(in),
+        in.varint("the marker of tables", 0, 1) == 1);
+  }
+
+  /** Skips a mark, and returns the length of its block. */
+  private static int skipMark(SnapshotInput in) throws IOException {
+    for (int i = 0; i < Mark.LENGTH_OFFSET; i++) {
+      in.octet();
+    }
+    Bytes body = in.bytes("a mark");
+    if (body.length() < Integer.BYTES) {
+      throw in.malformed("has an incomplete mark");
+    }
+    return ByteBuffer.wrap(body.toArray()).getInt();
+  }
+
+  private static TableSet open(SnapshotInput in, Tables tables, long revision) throws IOException {
+    TableSet found;
     try {
-      return TableSet.NONE.with(files, settings.cache());
+      found = tables.at(revision);
     } catch (IllegalArgumentException unknown) {
       throw in.malformed("has an unknown file (" + unknown.getMessage() + ")");
     }
+    if (found == null) {
+      throw in.malformed("cannot be read without its tables");
+    }
+    return found;
   }
 
-  private static StoreView readTotals(
-      SnapshotInput in,
-      long appliedIndex,
-      long revision,
-      ControlState control,
-      TableSet tables,
-      Consumer<History> beforeKeys,
-      boolean isDamaged)
+  static StoreView readTotals(
+      SnapshotInput in, Head head, Tables source, Consumer<History> beforeKeys, boolean isDamaged)
       throws IOException {
+    long revision = head.revision;
+    ControlState control = head.control;
+    TableSet tables = open(in, source, revision);
     Leases leases = control.leases().readTotals(in);
     History history =
         History.of(
@@ -183,7 +222,7 @@ public final class Snapshot {
     return new StoreView(
         keys,
         revision,
-        appliedIndex,
+        head.appliedIndex,
         in.varint("the size of the pairs", 0, Long.MAX_VALUE),
         in.varint(),
         history,
@@ -195,13 +234,16 @@ public final class Snapshot {
   private static StoreView readPairs(
       SnapshotInput in, long appliedIndex, long revision, ControlState control) throws IOException {
     Leases leases = control.leases();
-    HistorySnapshot history = new HistorySnapshot(in, revision);
     int count = (int) in.varint("the number of pairs", 0, PAIRS_MAX);
+    HistorySnapshot history = new HistorySnapshot(in, revision);
     TreeBuilder tree = new TreeBuilder(count);
     long sizeBytes = 0;
     long hash = 0;
     Bytes before = Bytes.EMPTY;
-    for (int i = 0; i < count; i++) {
+    for (long i = 0, groupEnd = 0; i < count; i++) {
+      if (in.position() >= groupEnd) {
+        groupEnd = skipMark(in) + in.position();
+      }
       KeyValue pair = PairCodec.read(in, revision, before);
       tree.add(pair);
       history.link(pair);

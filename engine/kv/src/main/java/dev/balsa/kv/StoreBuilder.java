@@ -106,6 +106,11 @@ public final class StoreBuilder {
     sub = atSub;
   }
 
+  /** Returns the pairs and changes that have been added so far. */
+  StoreView view() {
+    return view;
+  }
+
   private void spill() throws IOException {
     for (FileJob job = tables.spill(); job != null; job = tables.maintenance(List.of())) {
       try (FileDrafts out = directory.newFiles()) {

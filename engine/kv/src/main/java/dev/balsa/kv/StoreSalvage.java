@@ -1,112 +1,207 @@
 package dev.balsa.kv;
 
+import dev.balsa.core.ByteReader;
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.codec.PairCodec;
+import dev.balsa.kv.codec.SnapshotInput;
+import dev.balsa.kv.history.History;
+import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.table.Mark;
+import dev.balsa.kv.table.Table;
+import dev.balsa.kv.table.TableName.Kind;
+import dev.balsa.kv.table.TableSet;
 import dev.balsa.kv.table.TableSettings;
+import dev.balsa.kv.tree.Tree;
 import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.StateFiles;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Comparator;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.NavigableSet;
-import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies what can be read of a store with damaged tables: its current pairs, leases, users and
- * roles, but not its history. A pair is copied only if it is certain to be current.
+ * Restores a store from a snapshot and tables that may be damaged, so that commands can be applied
+ * to it and a {@link ReadableCopy} can be made. Not thread-safe.
  */
 public final class StoreSalvage {
-  private static final Comparator<KeyValue> BY_ADDRESS =
-      Comparator.comparingLong(KeyValue::modRevision).thenComparingInt(KeyValue::sub);
+  private final Store store = new Store();
+  private final StateFiles files;
+  private final boolean isListed;
+  private final TableSettings settings;
+  private final List<KeyRange> lostRanges = new ArrayList<>();
+  private boolean hasHead = true;
 
   /**
-   * What was not copied.
+   * Creates a salvage with an empty store.
    *
-   * @param keys the keys whose value is unreadable, or that may have been changed or deleted since
-   *     their last readable value, in order
-   * @param ranges the ranges in which further keys may be missing, whose names are unknown
+   * @param isListed whether the files are those of the snapshot's list, rather than all that exist
    */
-  public record Losses(List<Bytes> keys, List<KeyRange> ranges) {}
-
-  private final StoreView view;
-  private final long batchBytesMax;
-  private final Set<Bytes> lostKeys = new TreeSet<>();
-  private final Set<KeyRange> lostRanges = new LinkedHashSet<>();
-
-  /*
-   * Tables are ordered by key, but a builder needs the order of revisions. Each scan of the keys
-   * therefore selects the oldest remaining pairs that fit into a batch.
-   */
-  private final NavigableSet<KeyValue> batch = new TreeSet<>(BY_ADDRESS);
-  private long batchBytes;
-  private @Nullable KeyValue batchStart;
-  private @Nullable KeyValue batchEnd;
-
-  private StoreSalvage(StoreView view, long batchBytesMax) {
-    this.view = view;
-    this.batchBytesMax = batchBytesMax;
+  public StoreSalvage(StateFiles files, boolean isListed, TableSettings settings) {
+    this.files = files;
+    this.isListed = isListed;
+    this.settings = settings;
   }
 
   /**
-   * Restores a store without reading its tables. A command that needs an unreadable part throws
-   * {@link CorruptFileException} and changes nothing. The store must not be frozen.
+   * Returns the store. A command that needs an unreadable part throws {@link CorruptFileException}
+   * and changes nothing. The store must not be frozen.
    */
-  public static void restore(
-      Store store, InputStream snapshot, StateFiles files, TableSettings settings)
+  public Store store() {
+    return store;
+  }
+
+  /** Returns whether the leases, users and roles are known. */
+  public boolean hasHead() {
+    return hasHead;
+  }
+
+  /**
+   * Restores the store from an intact snapshot.
+   *
+   * @throws IOException if the snapshot is incomplete; the store is then unchanged
+   */
+  public void restore(InputStream snapshot) throws IOException {
+    store.publish(Snapshot.read(snapshot, this::tablesAt, history -> {}, /* isDamaged= */ true));
+  }
+
+  private TableSet tablesAt(long revision) {
+    TableSet all = TableSet.NONE.with(files, settings.cache());
+    return isListed ? all : all.through(revision);
+  }
+
+  /**
+   * Restores the pairs, leases, users and roles that remain of a damaged snapshot. No command may
+   * be applied afterward, because its outcome could depend on what is lost.
+   *
+   * @param content bytes that contain the store's snapshot at any position
+   */
+  public void restoreRemains(Mark.Source content, long sizeBytes) throws IOException {
+    List<Mark> marks = new ArrayList<>();
+    Mark.scan(content, sizeBytes, Snapshot.FILE_ID, marks::add);
+    byte[] bytes =
+        marks.isEmpty() || !marks.getFirst().label().isEmpty()
+            ? null
+            : marks.getFirst().read(content);
+    hasHead = bytes != null;
+    if (bytes == null) {
+      TableSet tables = tablesAt(Long.MAX_VALUE);
+      store.publish(
+          marks.stream().anyMatch(mark -> !mark.label().isEmpty())
+                  || tables.of(Kind.CHANGES).isEmpty()
+              ? readGroups(marks, content, 1, ControlState.EMPTY)
+              : withoutTotals(tables));
+      return;
+    }
+    SnapshotInput in = new SnapshotInput(new ByteArrayInputStream(bytes));
+    Snapshot.Head head = Snapshot.readHead(in);
+    store.publish(
+        head.hasTables()
+            ? Snapshot.readTotals(in, head, this::tablesAt, history -> {}, /* isDamaged= */ true)
+            : readGroups(marks, content, head.revision(), head.control()));
+    if (!head.hasTables() && in.varint() == store.keyCount()) {
+      lostRanges.clear();
+    }
+  }
+
+  private static StoreView withoutTotals(TableSet tables) {
+    long revision =
+        Arrays.stream(Kind.values())
+            .flatMap(kind -> tables.of(kind).stream())
+            .mapToLong(table -> table.name().last())
+            .max()
+            .orElseThrow();
+    return new StoreView(
+        KeyIndex.ofDamaged(tables.of(Kind.KEYS)),
+        revision,
+        /* appliedIndex= */ 0,
+        /* pairBytes= */ 0,
+        /* hash= */ 0,
+        History.of(tables, revision, revision, 0, 0),
+        ControlState.EMPTY,
+        tables,
+        StoreView.Discarded.NONE);
+  }
+
+  private StoreView readGroups(
+      List<Mark> marks, Mark.Source content, long revisionMin, ControlState control)
       throws IOException {
-    store.publish(Snapshot.read(snapshot, files, settings, history -> {}, /* isDamaged= */ true));
+    Tree pairs = Tree.EMPTY;
+    long revision = revisionMin;
+    long hash = 0;
+    long count = 0;
+    @Nullable Bytes nextKey = Bytes.EMPTY;
+    for (Mark mark : marks) {
+      byte[] group = mark.label().isEmpty() || nextKey == null ? null : mark.read(content);
+      if (group == null) {
+        continue;
+      }
+      ByteReader label = new ByteReader("the label of a group", mark.label());
+      long countBefore = label.varint("count");
+      long countThrough = label.varint("count");
+      SnapshotInput in = new SnapshotInput(new ByteArrayInputStream(group));
+      for (long i = countBefore; i < countThrough; count = ++i) {
+        KeyValue pair = PairCodec.read(in, Long.MAX_VALUE, Bytes.EMPTY);
+        if (i > count) {
+          lostRanges.add(new KeyRange(nextKey, pair.copyOfKey()));
+        }
+        pairs = pairs.with(pair);
+        revision = Math.max(revision, pair.modRevision());
+        hash += ContentHash.of(pair);
+        nextKey = Bytes.wrap(Arrays.copyOf(pair.key().toArray(), pair.key().length() + 1));
+      }
+      nextKey = label.bool("is last") ? null : nextKey;
+    }
+    if (nextKey != null) {
+      lostRanges.add(new KeyRange(nextKey, null));
+    }
+    return new StoreView(KeyIndex.of(pairs), revision, 0, 0, hash, History.EMPTY, control);
   }
 
   /**
-   * Copies a view to an empty builder, and compacts that at the view's revision.
+   * Rebuilds what is damaged in the tables' indexes. If the key tables have lost entries, derives
+   * the keys from the change tables, and uses them if they have the hash that the snapshot records.
+   *
+   * @param scratch an empty builder, whose files must remain until the store has been copied
+   */
+  public void rebuildIndexes(StoreBuilder scratch, long batchBytesMax) throws IOException {
+    StoreView view = store.view();
+    boolean hasLostKeys = false;
+    for (Kind kind : Kind.values()) {
+      for (Table table : view.tables().of(kind)) {
+        hasLostKeys |= !table.rebuildIndexIfDamaged() && (kind == Kind.KEYS || kind == Kind.LEASED);
+      }
+    }
+    if (hasLostKeys && hasHead) {
+      ReadableCopy.make(view, hasHead, scratch, batchBytesMax);
+      StoreView copy = scratch.view();
+      if (copy.hash() == view.hash()) {
+        store.publish(
+            view.withTables(
+                view.tables(), copy.tree(), copy.leases().attachments(), view.history(), 0));
+      }
+    }
+  }
+
+  /**
+   * Copies the store to an empty builder, and compacts that at the store's revision.
    *
    * @param batchBytesMax the memory for sorting keys; less memory needs more scans
    */
-  public static Losses copy(StoreView view, StoreBuilder to, long batchBytesMax)
-      throws IOException {
-    StoreSalvage salvage = new StoreSalvage(view, batchBytesMax);
-    do {
-      salvage.copyBatch(to);
-    } while (salvage.batchEnd != null);
-    view.leases().all().forEach(lease -> to.lease(lease.id(), lease.ttlSeconds()));
-    to.auth(view.auth());
-    to.compact(view.revision());
-    return new Losses(List.copyOf(salvage.lostKeys), List.copyOf(salvage.lostRanges));
-  }
-
-  private void copyBatch(StoreBuilder to) throws IOException {
-    batchStart = batchEnd;
-    batchEnd = null;
-    view.tree().scanReadable(this::select, lostKeys::add, lostRanges::add);
-    for (KeyValue pair : batch) {
-      KeyValue loaded;
-      try {
-        loaded = view.load(pair);
-      } catch (CorruptFileException unreadable) {
-        lostKeys.add(pair.copyOfKey());
-        continue;
-      }
-      to.put(loaded);
+  public ReadableCopy.Losses copy(StoreBuilder to, long batchBytesMax) throws IOException {
+    ReadableCopy.Losses losses = ReadableCopy.make(store.view(), hasHead, to, batchBytesMax);
+    List<KeyRange> ranges = new ArrayList<>(lostRanges);
+    ranges.addAll(losses.ranges());
+    // Without the list, only the hash in the head reveals that a table is missing.
+    boolean mayDiffer =
+        hasHead ? to.view().hash() != store.view().hash() : !isListed && store.view().hasTables();
+    if (mayDiffer && losses.isEmpty()) {
+      ranges.add(KeyRange.ALL);
     }
-    batch.clear();
-    batchBytes = 0;
-  }
-
-  private void select(KeyValue pair) {
-    if ((batchStart == null || BY_ADDRESS.compare(pair, batchStart) >= 0)
-        && (batchEnd == null || BY_ADDRESS.compare(pair, batchEnd) < 0)
-        && batch.add(pair)) {
-      batchBytes += pair.sizeBytes() - pair.valueLength();
-    }
-    while (batchBytes > batchBytesMax && batch.size() > 1) {
-      KeyValue newest = batch.removeLast();
-      batchBytes -= newest.sizeBytes() - newest.valueLength();
-      batchEnd = newest;
-    }
+    return new ReadableCopy.Losses(losses.keys(), ranges, losses.possiblyDeleted());
   }
 }

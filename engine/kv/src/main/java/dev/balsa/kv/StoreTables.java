@@ -103,9 +103,10 @@ final class StoreTables implements FileState {
   }
 
   void restore(InputStream snapshot) throws IOException {
+    Snapshot.Tables tables =
+        revision -> opened == null ? null : TableSet.NONE.with(opened, settings.cache());
     StoreView view =
-        Snapshot.read(
-            snapshot, opened, settings, history -> unrestored = history, /* isDamaged= */ false);
+        Snapshot.read(snapshot, tables, history -> unrestored = history, /* isDamaged= */ false);
     unrestored = null;
     opened = null;
     cleaner = new Cleaner(settings);

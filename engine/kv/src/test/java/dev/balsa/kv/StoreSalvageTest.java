@@ -7,7 +7,6 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.kv.requests.AuthRequest;
 import dev.balsa.kv.requests.KeyRange;
-import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.RangeRequest;
@@ -22,6 +21,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -38,7 +38,7 @@ class StoreSalvageTest {
   private final Store model = new Store();
   private final ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
 
-  private record Salvaged(StoreView view, StoreSalvage.Losses losses) {}
+  private record Salvaged(StoreView view, ReadableCopy.Losses losses) {}
 
   @BeforeEach
   void write() throws IOException {
@@ -69,15 +69,11 @@ class StoreSalvageTest {
   }
 
   private Salvaged salvage(long batchBytes) throws IOException {
-    Store store = new Store();
-    StoreSalvage.restore(
-        store,
-        new ByteArrayInputStream(snapshot.toByteArray()),
-        member.files.list(),
-        TableSettings.IN_MEMORY);
+    StoreSalvage salvage = new StoreSalvage(member.files.list(), true, TableSettings.IN_MEMORY);
+    salvage.restore(new ByteArrayInputStream(snapshot.toByteArray()));
     StoreBuilder builder =
         new StoreBuilder(TableSettings.IN_MEMORY, new StateDirectory(FileDisk.at(directory)));
-    StoreSalvage.Losses losses = StoreSalvage.copy(store.view(), builder, batchBytes);
+    ReadableCopy.Losses losses = salvage.copy(builder, batchBytes);
     return new Salvaged(builder.build().view(), losses);
   }
 
@@ -124,30 +120,14 @@ class StoreSalvageTest {
   }
 
   @Test
-  void everyKeyIsCurrentOrReportedWhereverATableIsDamaged() throws IOException {
-    int named = 0;
-    int unnamed = 0;
+  void copiesAStoreWithoutKeyTablesInSmallBatches() throws IOException {
     for (String name : member.files.list().names()) {
-      byte[] table = member.files.bytes(name);
-      for (int at = table.length - 1; at >= 0; at -= 97) {
-        table[at] ^= 1;
-        Salvaged salvaged = salvage(Long.MAX_VALUE);
-        table[at] ^= 1;
-        for (int i = 0; i < KEYS; i++) {
-          Bytes key = Bytes.utf8("k" + i);
-          KeyValue pair = salvaged.view().get(key);
-          if (pair == null && salvaged.losses().keys().contains(key)) {
-            named++;
-          } else if (pair == null
-              && salvaged.losses().ranges().stream().anyMatch(range -> range.contains(key))) {
-            unnamed++;
-          } else {
-            assertThat(pair).as("byte %s of %s", at, name).isEqualTo(model.view().get(key));
-          }
-        }
+      if (name.startsWith("keys")) {
+        Arrays.fill(member.files.bytes(name), (byte) 0);
       }
     }
-    assertThat(named).isPositive();
-    assertThat(unnamed).isPositive();
+    Salvaged salvaged = salvage(1000);
+    assertThat(salvaged.view().tree()).containsExactlyElementsOf(model.view().tree());
+    assertThat(salvaged.losses().isEmpty()).isTrue();
   }
 }

@@ -128,6 +128,11 @@ public final class Sectors {
     return number >= 0 && number < segmentId;
   }
 
+  /** Returns the owner for which a sector of a segment would have the given stamp. */
+  public static long owner(long segmentId, long stamp, int sector) {
+    return unmixed(unmixed(stamp) ^ segmentId) - sector;
+  }
+
   private long stamp(int sector) {
     return mixed(segmentId ^ sectorSalt(sector));
   }

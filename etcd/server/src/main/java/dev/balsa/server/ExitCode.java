@@ -37,6 +37,8 @@ public enum ExitCode {
       "The data directory was deleted, renamed, replaced or unmounted while the member was running."),
   UNSUPPORTED_FORMAT(
       16, "This version is too old for the cluster level, or for the format of the data."),
+  SALVAGE_INCOMPLETE(
+      17, "The salvage has created the data directory, but data is or may be missing."),
   INTERRUPTED(130, "The command was interrupted with Ctrl-C."),
   OUT_OF_MEMORY(
       137,

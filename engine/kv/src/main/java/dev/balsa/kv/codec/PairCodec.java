@@ -5,26 +5,19 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
 import dev.balsa.kv.requests.KeyValue;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 
 /** Reads and writes a pair with its value in a snapshot. */
 public final class PairCodec {
   private PairCodec() {}
 
-  /** Always returns true, so that the scan continues. */
-  public static boolean write(KeyValue pair, SnapshotOutput out) {
+  /** Writes a pair that has its value. */
+  public static void write(KeyValue pair, ByteWriter out) {
     Check.that(
         pair.key().length() <= SnapshotInput.BYTES_MAX
             && pair.valueLength() <= SnapshotInput.BYTES_MAX,
         "key or value is too large for a snapshot");
-    writeFields(pair, out.buffer());
-    out.buffer().varint(pair.sub());
-    try {
-      out.flushIfFull();
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    }
-    return true;
+    writeFields(pair, out);
+    out.varint(pair.sub());
   }
 
   /** Writes the fields that snapshots and responses have in common. */

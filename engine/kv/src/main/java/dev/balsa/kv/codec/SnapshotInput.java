@@ -32,6 +32,11 @@ public final class SnapshotInput {
     this.from = from;
   }
 
+  /** Returns the number of bytes that have been read. */
+  public long position() {
+    return bytesBefore + position;
+  }
+
   public int octet() throws IOException {
     if (position == limit && !more()) {
       throw malformed("is truncated");
@@ -131,7 +136,7 @@ public final class SnapshotInput {
         "the snapshot of the key-value store "
             + what
             + ", at byte "
-            + (bytesBefore + position)
+            + position()
             + "; it is corrupt or incomplete and was not restored: use another copy");
   }
 

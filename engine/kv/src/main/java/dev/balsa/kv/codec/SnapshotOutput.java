@@ -30,18 +30,19 @@ public final class SnapshotOutput {
   /** Flushes the buffer if it is full. */
   public void flushIfFull() throws IOException {
     if (buffer.length() >= BUFFER_BYTES) {
-      drain();
+      flush();
     }
   }
 
   /** Writes the checksum of all preceding bytes and flushes the buffer. */
   public void end() throws IOException {
-    drain();
+    flush();
     buffer.varint(checksum.getValue());
-    drain();
+    flush();
   }
 
-  private void drain() throws IOException {
+  /** Passes the buffer to the stream. */
+  public void flush() throws IOException {
     Bytes written = buffer.written();
     checksum.update(written.sharedArray(), written.sharedOffset(), written.length());
     to.write(written.sharedArray(), written.sharedOffset(), written.length());

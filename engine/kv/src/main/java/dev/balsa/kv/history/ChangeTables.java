@@ -7,13 +7,14 @@ import dev.balsa.kv.table.TableCursor;
 import dev.balsa.kv.table.TableName;
 import dev.balsa.kv.table.TableName.Kind;
 import dev.balsa.kv.table.TableSet;
+import dev.balsa.kv.table.TolerantScan;
+import dev.balsa.kv.table.TolerantScan.Row;
 import dev.balsa.log.files.CorruptFileException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,7 @@ public final class ChangeTables {
   ChangeTables(TableSet tables) {
     this.all = tables.of(Kind.CHANGES);
     long next = 0;
-    for (Table table : withoutRedundant(all, Table::name)) {
+    for (Table table : TableName.withoutRedundant(all, Table::name)) {
       spans.add(new TableSpan(table, Math.max(next, table.name().first())));
       next = table.name().last() + 1;
     }
@@ -66,7 +67,7 @@ public final class ChangeTables {
         changes.add(name);
       }
     }
-    List<TableName> chosen = withoutRedundant(changes, name -> name);
+    List<TableName> chosen = TableName.withoutRedundant(changes, name -> name);
     theirs.stream().filter(name -> name.kind() != Kind.CHANGES).forEach(chosen::add);
     return chosen.stream().map(TableName::toString).sorted().toList();
   }
@@ -74,7 +75,7 @@ public final class ChangeTables {
   /** Returns the maximal ranges that tables cover, as a map from first to last revision. */
   private static NavigableMap<Long, Long> ranges(List<TableName> names) {
     NavigableMap<Long, Long> ranges = new TreeMap<>();
-    for (TableName name : withoutRedundant(names, each -> each)) {
+    for (TableName name : TableName.withoutRedundant(names, each -> each)) {
       boolean extendsLast = coveredThrough(ranges, name.first()) >= name.first() - 1;
       ranges.put(extendsLast ? ranges.lastKey() : name.first(), name.last());
     }
@@ -85,19 +86,6 @@ public final class ChangeTables {
   private static long coveredThrough(NavigableMap<Long, Long> ranges, long revision) {
     var range = ranges.floorEntry(revision);
     return range == null ? -2 : range.getValue();
-  }
-
-  /** Returns the tables that no other one contains, in order. */
-  private static <T> List<T> withoutRedundant(List<T> tables, Function<T, TableName> name) {
-    Comparator<TableName> order =
-        Comparator.comparingLong(TableName::first).thenComparingLong(each -> -each.last());
-    List<T> kept = new ArrayList<>();
-    for (T table : tables.stream().sorted(Comparator.comparing(name, order)).toList()) {
-      if (kept.isEmpty() || name.apply(table).last() > name.apply(kept.getLast()).last()) {
-        kept.add(table);
-      }
-    }
-    return kept;
   }
 
   /** Returns all tables, including those that have no span because another contains them. */
@@ -131,7 +119,15 @@ public final class ChangeTables {
   }
 
   KeyValue load(KeyValue pair) {
-    return load(pair, entryOf(pair));
+    try {
+      return load(pair, entryOf(pair));
+    } catch (CorruptFileException unreadable) {
+      Bytes value = tableOf(pair).orphanedValue(pair.valueLength(), pair.valueCrc());
+      if (value == null) {
+        throw unreadable;
+      }
+      return pair.withValue(value);
+    }
   }
 
   /** Returns a function that loads pairs in the order of their addresses with one scan. */
@@ -193,6 +189,23 @@ public final class ChangeTables {
   private CorruptFileException corrupt(KeyValue pair, String problem) {
     return tableOf(pair)
         .corrupt("change %s of revision %s %s".formatted(pair.sub(), pair.modRevision(), problem));
+  }
+
+  /** Visits the readable entries in order, and returns whether those are all. */
+  boolean scanReadable(Consumer<Change> visitor) {
+    boolean isComplete = true;
+    for (TableSpan span : spans) {
+      TolerantScan scan = new TolerantScan(span.table(), ChangeCodec.address(span.first(), 0));
+      for (TolerantScan.Item item = scan.next(); item != null; item = scan.next()) {
+        Row row = item instanceof TolerantScan.Gap gap ? gap.withoutValue() : (Row) item;
+        if (row == null) {
+          isComplete = false;
+        } else {
+          visitor.accept(ChangeCodec.read(row.key(), row.payload()));
+        }
+      }
+    }
+    return isComplete;
   }
 
   /** Returns the entries from an address on, as they were written. */

@@ -11,6 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -125,6 +126,16 @@ public final class History {
   public Stream<Change> stream(long revision) {
     ChangeCursor changes = from(revision);
     return Stream.iterate(changes.next(), Objects::nonNull, previous -> changes.next());
+  }
+
+  /**
+   * Visits the readable changes in the tables, oldest first and without values. They include some
+   * of the compacted ones, among them the puts of all current pairs.
+   *
+   * @return whether all of them are readable
+   */
+  public boolean scanReadable(Consumer<Change> visitor) {
+    return tables().scanReadable(visitor);
   }
 
   /** Returns the size of the changes through a revision that are in memory, in bytes. */

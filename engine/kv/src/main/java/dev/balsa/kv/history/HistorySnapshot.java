@@ -53,7 +53,7 @@ public final class HistorySnapshot {
       out.buffer().varint(change.revision() - revision).varint(change.sub());
       out.buffer().varint((before != null ? REPLACES : 0) | (change.after() != null ? PUTS : 0));
       if (before != null) {
-        PairCodec.write(history.load(before), out);
+        PairCodec.write(history.load(before), out.buffer());
       } else if (change.after() == null) {
         out.buffer().bytes(change.key());
       }

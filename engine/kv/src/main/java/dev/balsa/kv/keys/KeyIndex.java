@@ -62,12 +62,9 @@ public final class KeyIndex implements Iterable<KeyValue> {
   /**
    * Visits, in no particular order, every pair that is certain to be current.
    *
-   * @param uncertain receives the keys of readable pairs that an unreadable entry may have replaced
-   *     or deleted, possibly more than once
    * @param unreadable receives the ranges in which a table's entries cannot be read
    */
-  public void scanReadable(
-      Consumer<KeyValue> visitor, Consumer<Bytes> uncertain, Consumer<KeyRange> unreadable) {
+  public void scanReadable(Consumer<KeyValue> visitor, Consumer<KeyRange> unreadable) {
     KeyIndex.of(written).forEach(visitor);
     for (Table table : tables.newestFirst()) {
       TolerantScan scan = new TolerantScan(table, Bytes.EMPTY);
@@ -81,7 +78,7 @@ public final class KeyIndex implements Iterable<KeyValue> {
               visitor.accept(pair);
             }
           } catch (CorruptFileException newerEntryUnreadable) {
-            uncertain.accept(pair.copyOfKey());
+            // The scan of the newer table has reported the range.
           }
         }
       }

@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
  * The location and checksum of a block or value. The checksum is stored with the reference rather
  * than with the data, so that a lost or misdirected write is detected like any other corruption.
  */
-record Pointer(long offset, int length, int crc) {
+public record Pointer(long offset, int length, int crc) {
   static int crc(Bytes bytes) {
     CRC32C crc = new CRC32C();
     crc.update(bytes.sharedArray(), bytes.sharedOffset(), bytes.length());

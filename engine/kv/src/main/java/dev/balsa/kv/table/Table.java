@@ -5,6 +5,7 @@ import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.DeletedFileException;
 import dev.balsa.log.files.StateFiles;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ public final class Table {
   private final StateFiles files;
   private final BlockCache cache;
   private volatile @Nullable Footer footer;
+  private volatile @Nullable RebuiltIndex rebuilt;
 
   Table(String fileName, StateFiles files, BlockCache cache) {
     this.name = TableName.parse(fileName);
@@ -135,6 +137,53 @@ public final class Table {
     return files.corrupt(fileName, problem);
   }
 
+  /**
+   * Reads the whole table. If it is damaged, replaces its branches and its footer in memory, so
+   * that all intact leaves can be read.
+   *
+   * @return whether all entries can now be read, apart from their values
+   */
+  public boolean rebuildIndexIfDamaged() {
+    if (rebuilt == null && hasLostEntries()) {
+      RebuiltIndex index = new RebuiltIndex(this::readSome, sizeBytes(), name.id());
+      footer = index.footer() != null ? index.footer() : footer;
+      rebuilt = index;
+    }
+    return rebuilt == null || !hasLostEntries();
+  }
+
+  private boolean hasLostEntries() {
+    TolerantScan scan = new TolerantScan(this, Bytes.EMPTY);
+    for (TolerantScan.Item item = scan.next(); item != null; item = scan.next()) {
+      if (item instanceof TolerantScan.Gap gap && gap.withoutValue() == null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void readSome(long position, ByteBuffer into) {
+    try {
+      files.read(fileName, position, into);
+    } catch (CorruptFileException shortOrUnreadable) {
+      // The buffer has the bytes that precede the problem.
+    }
+  }
+
+  /**
+   * Returns a value that was stored outside its leaf, if a salvage has found it although that leaf
+   * is lost. Otherwise, returns null.
+   */
+  public @Nullable Bytes orphanedValue(int length, int crc) {
+    RebuiltIndex index = rebuilt;
+    Pointer pointer = index == null ? null : index.orphan(length, crc);
+    return pointer == null ? null : Bytes.wrap(read(pointer, false));
+  }
+
+  Pointer root() {
+    return rebuilt != null ? RebuiltIndex.ROOT : footer().root();
+  }
+
   Footer footer() {
     Footer known = footer;
     if (known == null) {
@@ -149,6 +198,9 @@ public final class Table {
   }
 
   byte[] read(Pointer pointer, boolean fillCache) {
+    if (pointer.offset() == RebuiltIndex.ROOT.offset()) {
+      return Objects.requireNonNull(rebuilt).root;
+    }
     byte[] bytes = cache.get(name.id(), pointer);
     if (bytes == null) {
       bytes = readFile(pointer.offset(), pointer.length());

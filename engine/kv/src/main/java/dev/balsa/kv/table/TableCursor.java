@@ -26,7 +26,7 @@ public final class TableCursor {
 
   TableCursor(Table table) {
     this.table = table;
-    Block root = new Block(read(table.footer().root()));
+    Block root = new Block(read(table.root()));
     this.blocks = new Block[root.level() + 1];
     this.indexes = new int[blocks.length];
     blocks[root.level()] = root;

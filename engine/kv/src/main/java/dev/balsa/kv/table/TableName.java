@@ -1,7 +1,11 @@
 package dev.balsa.kv.table;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 
 /**
  * The name of a table's file: {@code KIND-FIRST-LAST-ID}.
@@ -43,6 +47,19 @@ public record TableName(Kind kind, long first, long last, long id) {
       }
     }
     throw new IllegalArgumentException(text + " is not the name of a table");
+  }
+
+  /** Returns the tables whose revisions no other one contains, in order. */
+  public static <T> List<T> withoutRedundant(List<T> tables, Function<T, TableName> name) {
+    Comparator<TableName> order =
+        Comparator.comparingLong(TableName::first).thenComparingLong(each -> -each.last());
+    List<T> kept = new ArrayList<>();
+    for (T table : tables.stream().sorted(Comparator.comparing(name, order)).toList()) {
+      if (kept.isEmpty() || name.apply(table).last() > name.apply(kept.getLast()).last()) {
+        kept.add(table);
+      }
+    }
+    return kept;
   }
 
   @Override

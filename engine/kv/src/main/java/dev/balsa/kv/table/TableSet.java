@@ -47,6 +47,22 @@ public final class TableSet {
     return new TableSet(newFiles, listed);
   }
 
+  /**
+   * Selects, from all the tables in a directory, those of a snapshot whose list is lost. The others
+   * are incomplete, belong to a later snapshot, or have been merged.
+   */
+  public TableSet through(long revision) {
+    List<Table> selected = new ArrayList<>();
+    for (TableName.Kind kind : TableName.Kind.values()) {
+      List<Table> candidates =
+          of(kind).stream()
+              .filter(table -> table.name().last() <= revision && table.rebuildIndexIfDamaged())
+              .toList();
+      selected.addAll(TableName.withoutRedundant(candidates, Table::name));
+    }
+    return new TableSet(files, selected);
+  }
+
   /** Returns whether this is {@link #NONE}. Another set may also be empty. */
   public boolean isNone() {
     return files == null;

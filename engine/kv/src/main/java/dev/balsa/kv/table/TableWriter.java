@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a {@link Table} in one pass, from the leaves up. It holds one block per level in memory.
@@ -20,6 +21,8 @@ public final class TableWriter {
    * - in a branch: the number of leaf entries through this child, their newest revision in this
    *   child, and a pointer to the child
    * The key in a branch is the shortest one that separates the child from its predecessor.
+   * A Mark precedes each leaf and each separate value. The label of a value is empty. That of a leaf
+   * has the number and the weight of the earlier entries, and whether it is the last leaf.
    */
 
   /** The unfinished block of one level. */
@@ -40,6 +43,8 @@ public final class TableWriter {
   private final List<Level> levels = new ArrayList<>(List.of(new Level(Bytes.EMPTY)));
   private Bytes lastKey = Bytes.EMPTY;
   private long offset;
+  private long countBeforeLeaf;
+  private long weightBeforeLeaf;
 
   /**
    * Creates the table's file.
@@ -91,7 +96,7 @@ public final class TableWriter {
     if (inline) {
       body.octet(0).raw(value);
     } else {
-      write(value).write(body.octet(1));
+      write(value, Bytes.EMPTY).write(body.octet(1));
     }
     Level leaf = levels.getFirst();
     leaf.block.add(key, weight, body.written());
@@ -126,7 +131,7 @@ public final class TableWriter {
       flush(level, Bytes.EMPTY);
     }
     Level root = levels.get(level);
-    Pointer pointer = write(root.block.build(level));
+    Pointer pointer = write(root, level, /* isLast= */ true);
     out.write(
         new Footer(pointer, root.leafEntries, root.block.weight(), compactRevision)
             .encode(name.toString()));
@@ -141,7 +146,7 @@ public final class TableWriter {
 
   private void flush(int level, Bytes nextSeparator) throws IOException {
     Level child = levels.set(level, new Level(nextSeparator));
-    Pointer pointer = write(child.block.build(level));
+    Pointer pointer = write(child, level, /* isLast= */ nextSeparator.isEmpty());
     if (level + 1 == levels.size()) {
       levels.add(new Level(child.separator));
     } else if (isFull(level + 1)) {
@@ -150,13 +155,35 @@ public final class TableWriter {
     Level parent = levels.get(level + 1);
     parent.leafEntries += child.leafEntries;
     parent.newestRevision = Math.max(parent.newestRevision, child.newestRevision);
-    ByteWriter body =
-        pointer.write(new ByteWriter(32).varint(parent.leafEntries).varint(child.newestRevision));
-    parent.block.add(child.separator, child.block.weight(), body.written());
+    parent.block.add(
+        child.separator,
+        child.block.weight(),
+        branchEntry(parent.leafEntries, child.newestRevision, pointer));
   }
 
-  private Pointer write(Bytes bytes) throws IOException {
-    Pointer pointer = new Pointer(offset, bytes.length(), Pointer.crc(bytes));
+  static Bytes branchEntry(long countThrough, long newestRevision, Pointer child) {
+    return child.write(new ByteWriter(32).varint(countThrough).varint(newestRevision)).written();
+  }
+
+  private Pointer write(Level full, int level, boolean isLast) throws IOException {
+    if (level > 0) {
+      return write(full.block.build(level), null);
+    }
+    ByteWriter label = new ByteWriter(16).varint(countBeforeLeaf).varint(weightBeforeLeaf);
+    countBeforeLeaf += full.leafEntries;
+    weightBeforeLeaf += full.block.weight();
+    return write(full.block.build(level), label.octet(isLast ? 1 : 0).written());
+  }
+
+  /** Writes a block or value, after a mark unless the label is null. */
+  private Pointer write(Bytes bytes, @Nullable Bytes label) throws IOException {
+    int crc = Pointer.crc(bytes);
+    if (label != null) {
+      Bytes mark = Mark.encode(name.id(), label, bytes.length(), crc);
+      out.write(mark.sharedArray(), mark.sharedOffset(), mark.length());
+      offset += mark.length();
+    }
+    Pointer pointer = new Pointer(offset, bytes.length(), crc);
     out.write(bytes.sharedArray(), bytes.sharedOffset(), bytes.length());
     offset += bytes.length();
     return pointer;

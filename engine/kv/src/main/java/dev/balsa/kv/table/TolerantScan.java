@@ -58,8 +58,7 @@ public final class TolerantScan {
    * @throws dev.balsa.log.files.DeletedFileException if the table has been deleted
    */
   public @Nullable Item next() {
-    Item item =
-        hasStarted ? null : enter(() -> table.footer().root(), new Gap(Bytes.EMPTY, null, null));
+    Item item = hasStarted ? null : enter(table::root, new Gap(Bytes.EMPTY, null, null));
     hasStarted = true;
     while (item == null && !path.isEmpty()) {
       Frame frame = path.getLast();

@@ -1,12 +1,12 @@
 package dev.balsa.log.backup;
 
 import dev.balsa.core.Entry;
+import dev.balsa.core.EntryKind;
 import dev.balsa.core.LogId;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -20,71 +20,119 @@ final class FinalEntries {
     void accept(Entry entry) throws IOException;
   }
 
+  private final LogId snapshot;
+
   /** Maps the first index of each run of entries with the same term to that term. */
   private final NavigableMap<Long, Long> terms = new TreeMap<>();
 
   private long lastIndex;
   private long nextIndex;
 
-  /** Whether corruption may hide entries that follow the snapshot. */
+  /** Whether the log conflicts with a received snapshot, and has not yet been discarded (§7). */
+  private boolean conflicts;
+
+  /** Whether entries may have been appended or overwritten since the last one was accepted. */
   private boolean hasGap;
 
-  /** Whether the last write is incomplete, or the segment after the last one is missing. */
-  private boolean endsAbruptly;
+  /** The first entry that probably, but not certainly, follows its predecessor. */
+  private long doubtfulIndex = Long.MAX_VALUE;
 
-  private FinalEntries(long nextIndex) {
-    this.nextIndex = nextIndex;
+  private FinalEntries(LogId snapshot) {
+    this.snapshot = snapshot;
+    this.lastIndex = snapshot.index();
+    this.nextIndex = snapshot.index() + 1;
   }
 
   /**
-   * Visits the entries in order, up to the given index. The files must not change. Entries after
-   * corruption are omitted, unless the snapshot covers the corrupt part.
+   * Visits the entries in order, up to the given index or the first entry that is lost. The files
+   * must not change.
    *
-   * @return whether the log may have had further entries
+   * @return whether the log may have had further or other entries
    */
   static boolean forEach(LogScanner log, LogId snapshot, long toIndex, Visitor visitor)
       throws IOException {
-    FinalEntries entries = new FinalEntries(snapshot.index() + 1);
+    FinalEntries entries = new FinalEntries(snapshot);
     log.cat(entries::note);
-    Map.Entry<Long, Long> run = entries.terms.floorEntry(snapshot.index());
-    if (run != null && run.getValue() != snapshot.term()) {
-      // The member received a snapshot that conflicts with its log and had not yet discarded the
-      // log (§7).
-      return entries.hasGap;
-    }
     try {
       log.cat(item -> entries.visit(item, toIndex, visitor));
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());
     }
-    // After corruption, the scanner no longer reports missing segments.
-    return entries.hasGap || entries.endsAbruptly || entries.nextIndex <= entries.lastIndex;
+    return entries.hasGap
+        || entries.doubtfulIndex <= entries.lastIndex
+        || entries.nextIndex <= entries.lastIndex;
   }
 
   private void note(LogItem item) {
-    if (item instanceof LogItem.EntryAppended appended) {
-      endWith(appended.entry().index(), appended.entry().term());
-    } else if (item instanceof LogItem.StartMoved startMoved && startMoved.resets()) {
-      endWith(startMoved.start().index(), startMoved.start().term());
-    } else if (item instanceof LogItem.Corruption) {
-      hasGap = true;
-    } else if (item instanceof LogItem.SegmentStart) {
-      endsAbruptly = false;
+    switch (item) {
+      case LogItem.Gap gap -> hasGap = true;
+      case LogItem.SegmentStart segment ->
+          hasGap |= !conflicts && segment.firstIndex() > lastIndex + 1;
+      case LogItem.StartMoved moved when moved.resets() -> restartAt(moved.start());
+      case LogItem.EntryAppended appended -> append(appended.entry());
+      default -> {}
     }
-    endsAbruptly |= item instanceof LogItem.SegmentEnd || item instanceof LogItem.TornTail;
   }
 
-  private void endWith(long index, long term) {
-    // The corrupt part may have overwritten earlier entries, so later ones need not follow those.
-    hasGap &= index >= nextIndex;
-    if (hasGap) {
-      return;
+  /** Notes that the log was emptied, or truncated after an entry that the snapshot covers. */
+  private void restartAt(LogId last) {
+    // A later start means that the snapshot which replaced the log is lost.
+    hasGap = last.index() > snapshot.index();
+    if (!hasGap) {
+      truncateAfter(snapshot.index());
+      conflicts = last.index() == snapshot.index() && last.term() != snapshot.term();
     }
-    terms.tailMap(index, true).clear();
-    if (terms.isEmpty() || terms.lastEntry().getValue() != term) {
-      terms.put(index, term);
+  }
+
+  private void append(Entry entry) {
+    long previous = entry.index() - 1;
+    if (previous < snapshot.index()) {
+      restartAt(new LogId(entry.index(), entry.term()));
+    } else if (previous > lastIndex) {
+      hasGap |= !conflicts;
+    } else if (hasGap || !conflicts) {
+      truncateAfter(previous);
+      if (!hasGap || bridgesGap(entry)) {
+        if (terms.isEmpty() || termAt(previous) != entry.term()) {
+          terms.put(entry.index(), entry.term());
+        }
+        lastIndex = entry.index();
+        hasGap = false;
+        conflicts = false;
+      }
     }
+  }
+
+  /** Returns whether an entry follows the last one, although lost records lie between them. */
+  private boolean bridgesGap(Entry entry) {
+    if (lastIndex == snapshot.index()) {
+      return entry.term() >= snapshot.term();
+    }
+    if (entry.term() == termAt(lastIndex)) {
+      // A leader never overwrites its own entries (Figure 3).
+      return true;
+    }
+    if (entry.kind() != EntryKind.NO_OP) {
+      // A term begins with a no-op, so a lost entry of this term has overwritten the last one.
+      truncateAfter(lastIndex - 1);
+      return false;
+    }
+    // Between consecutive terms, the lost record is a vote, except in the case of Figure 8.
+    if (entry.term() == termAt(lastIndex) + 1) {
+      doubtfulIndex = Math.min(doubtfulIndex, entry.index());
+      return true;
+    }
+    return false;
+  }
+
+  private void truncateAfter(long index) {
+    terms.tailMap(index, false).clear();
     lastIndex = index;
+    doubtfulIndex = doubtfulIndex > index ? Long.MAX_VALUE : doubtfulIndex;
+  }
+
+  private long termAt(long index) {
+    return Objects.requireNonNull(terms.floorEntry(index)).getValue();
   }
 
   /** Index and term identify an entry (§5.3). */
@@ -92,8 +140,7 @@ final class FinalEntries {
     if (item instanceof LogItem.EntryAppended appended
         && appended.entry().index() == nextIndex
         && nextIndex <= Math.min(toIndex, lastIndex)
-        && Objects.requireNonNull(terms.floorEntry(nextIndex)).getValue()
-            == appended.entry().term()) {
+        && termAt(nextIndex) == appended.entry().term()) {
       try {
         visitor.accept(appended.entry());
       } catch (IOException e) {

@@ -2,83 +2,97 @@ package dev.balsa.log.backup;
 
 import dev.balsa.core.Entry;
 import dev.balsa.core.LogId;
-import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.files.FileList;
+import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
+import dev.balsa.log.snapshots.ReadableSnapshot;
 import dev.balsa.log.snapshots.SnapshotHeader;
-import dev.balsa.log.snapshots.SnapshotReader;
-import dev.balsa.log.snapshots.SnapshotScan;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The latest intact snapshot of a backup or a stopped member, and the entries that follow it
- * without a gap. The log may be corrupt. Modifies nothing. Not thread-safe.
+ * The latest snapshot and the entries of a backup or a stopped member. Any file may be corrupt or
+ * missing. Modifies nothing. Not thread-safe.
  */
 public final class ReadableLog {
-  /** Reads the content of a snapshot. */
-  public interface ContentReader {
-    /** Reads the content without closing the stream. */
-    void read(InputStream content) throws IOException;
+  /** Reads a snapshot. */
+  public interface SnapshotVisitor {
+    /** Reads the snapshot, which is valid until this method returns. */
+    void read(ReadableSnapshot snapshot) throws IOException;
   }
 
   private final Disk disk;
   private final LogScanner scanner;
-  private final LogScanner.Verdict verdict;
+  private final LogId start;
 
-  /**
-   * Scans the log.
-   *
-   * @throws CorruptLogException if the log does not start with entry 1 and its snapshot is lost
-   */
+  /** Finds the latest snapshot. */
   public ReadableLog(Disk disk) throws IOException {
     this.disk = disk;
     this.scanner = LogScanner.of(disk);
-    this.verdict = scanner.verify();
-    if (start().index() < verdict.start().index()) {
-      BackupCopy.requireIntact(verdict.findings());
-    }
+    List<String> names = disk.list();
+    // A list also precedes its snapshot (rule F2), so it counts only if there is no other trace.
+    boolean hasSnapshot = names.stream().anyMatch(SnapshotHeader::isSnapshot);
+    this.start =
+        names.stream()
+            .filter(hasSnapshot ? SnapshotHeader::isSnapshot : FileList::isList)
+            .max(Comparator.naturalOrder())
+            .map(SnapshotHeader::lastEntry)
+            .orElse(LogId.ORIGIN);
   }
 
-  /** Returns the last entry of the snapshot, or the origin if there is none. */
+  /** Returns the last entry of the snapshot, or the origin if there is no trace of one. */
   public LogId start() {
-    SnapshotMeta snapshot = verdict.snapshot();
-    return snapshot == null ? LogId.ORIGIN : snapshot.logStart();
+    return start;
   }
 
-  /** Returns whether the log and its snapshot are free of corruption. */
-  public boolean isIntact() {
-    return verdict.isIntact();
+  /** Returns the snapshot's list of state files, or null if it has none or that is corrupt. */
+  public @Nullable FileList listedFiles() throws IOException {
+    return FileList.readIfIntact(disk, start);
   }
 
-  /** Returns the state files of the snapshot, which have not been verified. */
-  public FileList files() {
-    return verdict.files();
-  }
-
-  /** Passes the content of the snapshot to a reader, if there is a snapshot. */
-  public void readSnapshot(ContentReader reader) throws IOException {
-    SnapshotMeta snapshot = verdict.snapshot();
-    if (snapshot != null) {
-      String name = SnapshotHeader.fileName(snapshot);
-      try (Disk.File file = disk.open(name)) {
-        reader.read(SnapshotReader.content(SnapshotScan.of(name, file, null)));
+  /** Returns all state files, including incomplete and obsolete ones, without their checksums. */
+  public FileList allFiles() throws IOException {
+    List<ListedFile> files = new ArrayList<>();
+    for (String name : disk.list()) {
+      if (ListedFile.isStateFile(name)) {
+        try (Disk.File file = disk.open(name)) {
+          files.add(new ListedFile(name.substring(0, name.indexOf('.')), file.sizeBytes(), 0));
+        }
       }
+    }
+    return new FileList(files);
+  }
+
+  /** Passes the snapshot to a visitor, and returns whether its file exists. */
+  public boolean readSnapshot(SnapshotVisitor visitor) throws IOException {
+    Disk.File file;
+    try {
+      file = disk.open(SnapshotHeader.fileName(start.index(), start.term()));
+    } catch (NoSuchFileException missing) {
+      return false;
+    }
+    try (file) {
+      visitor.read(new ReadableSnapshot(file, start));
+      return true;
     }
   }
 
   /**
-   * Visits the entries after the snapshot in order, up to the first gap. The last ones may be
+   * Visits the entries in order, up to the first one that is lost. The last ones may be
    * uncommitted.
    *
+   * @param after {@link #start}, or the origin to do without the snapshot
    * @return whether the log may have had entries that cannot be read
    */
-  public boolean readEntries(Consumer<Entry> visitor) throws IOException {
-    return FinalEntries.forEach(scanner, start(), Long.MAX_VALUE, visitor::accept);
+  public boolean readEntries(LogId after, Consumer<Entry> visitor) throws IOException {
+    return FinalEntries.forEach(scanner, after, Long.MAX_VALUE, visitor::accept);
   }
 
   /**

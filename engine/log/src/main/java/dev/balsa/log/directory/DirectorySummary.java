@@ -180,6 +180,7 @@ public record DirectorySummary(
         case LogItem.UnusableSnapshot useless -> {}
         case LogItem.SegmentEnd end -> {}
         case LogItem.TornTail torn -> {}
+        case LogItem.Gap gap -> {}
       }
     }
 

@@ -2,6 +2,7 @@ package dev.balsa.log.files;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.balsa.core.LogId;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.Disk;
@@ -17,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state files that belong to a snapshot.
@@ -91,7 +93,11 @@ public record FileList(List<ListedFile> files) {
 
   /** Returns the name of a snapshot's list in the data directory. */
   public static String fileName(SnapshotMeta meta) {
-    return String.format("snapshot-%016x-%016x.files", meta.index(), meta.term());
+    return fileName(meta.logStart());
+  }
+
+  private static String fileName(LogId last) {
+    return String.format("snapshot-%016x-%016x.files", last.index(), last.term());
   }
 
   /** Returns whether a name in the data directory is that of a list, complete or not. */
@@ -108,11 +114,11 @@ public record FileList(List<ListedFile> files) {
       out.put((byte) file.name().length()).put(file.name().getBytes(US_ASCII));
       out.putLong(file.sizeBytes()).putInt(file.checksum());
     }
-    return out.flip().putInt(8, checksum(out, meta));
+    return out.flip().putInt(8, checksum(out, meta.logStart()));
   }
 
-  private static int checksum(ByteBuffer list, SnapshotMeta meta) {
-    return new Checksum(meta.index(), meta.term()).of(list, 12, list.limit());
+  private static int checksum(ByteBuffer list, LogId last) {
+    return new Checksum(last.index(), last.term()).of(list, 12, list.limit());
   }
 
   /**
@@ -122,15 +128,20 @@ public record FileList(List<ListedFile> files) {
    */
   public static FileList decode(ByteBuffer bytes, SnapshotMeta meta, long owner)
       throws CorruptSnapshotException {
+    return decode(bytes, meta.logStart(), owner);
+  }
+
+  private static FileList decode(ByteBuffer bytes, LogId last, long owner)
+      throws CorruptSnapshotException {
     ByteBuffer in = bytes.slice();
-    if (in.limit() < HEAD_BYTES || in.getLong() != MAGIC || in.getInt() != checksum(in, meta)) {
-      throw corrupt(meta, "the list of files does not match its checksum");
+    if (in.limit() < HEAD_BYTES || in.getLong() != MAGIC || in.getInt() != checksum(in, last)) {
+      throw corrupt(last, "the list of files does not match its checksum");
     }
     if (in.getInt() != VERSION) {
-      throw corrupt(meta, "the list of files has an unknown format version");
+      throw corrupt(last, "the list of files has an unknown format version");
     }
     if (in.getLong() != owner) {
-      throw corrupt(meta, "the list of files was written by another data directory");
+      throw corrupt(last, "the list of files was written by another data directory");
     }
     try {
       List<ListedFile> files = new ArrayList<>();
@@ -141,11 +152,11 @@ public record FileList(List<ListedFile> files) {
         files.add(new ListedFile(new String(name, US_ASCII), in.getLong(), in.getInt()));
       }
       if (files.size() != count) {
-        throw corrupt(meta, "the list has " + files.size() + " files instead of " + count);
+        throw corrupt(last, "the list has " + files.size() + " files instead of " + count);
       }
       return new FileList(files);
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      throw corrupt(meta, "the list of files is invalid: " + e);
+      throw corrupt(last, "the list of files is invalid: " + e);
     }
   }
 
@@ -157,16 +168,27 @@ public record FileList(List<ListedFile> files) {
    */
   public static FileList read(Disk disk, SnapshotMeta meta, long owner) throws IOException {
     try (Disk.File file = disk.open(fileName(meta))) {
-      return read(file, meta, owner);
+      return read(file, meta.logStart(), owner);
     } catch (NoSuchFileException missing) {
-      throw corrupt(meta, "the list of files is missing");
+      throw corrupt(meta.logStart(), "the list of files is missing");
     }
   }
 
-  private static FileList read(Disk.File file, SnapshotMeta meta, long owner) throws IOException {
+  /** Reads the list of a snapshot without needing its header. Returns null if there is none. */
+  public static @Nullable FileList readIfIntact(Disk disk, LogId last) throws IOException {
+    try (Disk.File file = disk.open(fileName(last))) {
+      ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
+      file.read(0, head);
+      return read(file, last, /* owner= */ head.getLong(16));
+    } catch (NoSuchFileException | CorruptSnapshotException lost) {
+      return null;
+    }
+  }
+
+  private static FileList read(Disk.File file, LogId last, long owner) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.sizeBytes(), BYTES_MAX));
     file.read(0, bytes);
-    return decode(bytes.flip(), meta, owner);
+    return decode(bytes.flip(), last, owner);
   }
 
   /**
@@ -182,7 +204,7 @@ public record FileList(List<ListedFile> files) {
     try (file) {
       file.write(0, encode(meta, owner));
       file.sync();
-      read(file, meta, owner);
+      read(file, meta.logStart(), owner);
     } catch (DiskFullException full) {
       disk.delete(temporary);
       throw full;
@@ -197,7 +219,7 @@ public record FileList(List<ListedFile> files) {
     }
   }
 
-  private static CorruptSnapshotException corrupt(SnapshotMeta meta, String reason) {
-    return new CorruptSnapshotException(fileName(meta), 0, reason);
+  private static CorruptSnapshotException corrupt(LogId last, String reason) {
+    return new CorruptSnapshotException(fileName(last), 0, reason);
   }
 }

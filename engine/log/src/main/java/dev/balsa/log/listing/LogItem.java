@@ -63,6 +63,12 @@ public sealed interface LogItem {
   record TornTail(String file, long offset) implements LogItem {}
 
   /**
+   * A place at which records are or may be missing. It accompanies a torn write or corruption,
+   * unless that has affected no record.
+   */
+  record Gap(String file, long offset) implements LogItem {}
+
+  /**
    * Corruption of durable data. Later items in the listing are verified only individually.
    *
    * @param index the first entry that may be lost

@@ -7,9 +7,9 @@ import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.Sectors;
 import dev.balsa.log.UnsupportedFormatException;
-import dev.balsa.log.segments.BatchFrame;
 import dev.balsa.log.segments.LogRecord;
 import dev.balsa.log.segments.LogWalk;
+import dev.balsa.log.segments.RecordScan;
 import dev.balsa.log.segments.Recovery;
 import dev.balsa.log.segments.Replay;
 import dev.balsa.log.segments.SegmentHeader;
@@ -18,6 +18,7 @@ import dev.balsa.log.segments.SegmentScan;
 import dev.balsa.log.snapshots.SnapshotHeader;
 import dev.balsa.log.snapshots.Snapshots;
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,20 @@ final class LogListing {
   private boolean corrupt;
   private int segments;
   private long lastIndex;
+  private long lastId;
+  private OptionalLong owner = OptionalLong.empty();
+
+  /** The checksum of the last record that was listed, which the next record repeats. */
+  private int chain;
+
+  /** The offset of that record, or 0 if it is not in the current segment. */
+  private int listedOffset;
+
+  /** Whether corruption has been reported since that record. */
+  private boolean isReported;
+
+  /** Whether it is certain that no record follows that record. */
+  private boolean isAtEnd;
 
   LogListing(Consumer<LogItem> consumer) {
     this.consumer = consumer;
@@ -62,38 +77,41 @@ final class LogListing {
    *
    * @throws UnsupportedFormatException if it has an intact record of a newer version
    */
-  void add(long id, long lastId, SegmentImage file) throws UnsupportedFormatException {
+  void add(long id, long highestId, SegmentImage file) throws UnsupportedFormatException {
     segments++;
+    isAtEnd &= id == lastId + 1;
+    lastId = id;
+    listedOffset = 0;
     String name = SegmentHeader.fileName(id);
-    boolean readable = file.headerError() == null;
-    if (readable) {
-      SegmentHeader header = SegmentHeader.decode(file.content());
+    SegmentHeader header = file.headerError() == null ? SegmentHeader.decode(file.content()) : null;
+    if (owner.isEmpty()) {
+      owner = header == null ? RecordScan.owner(id, file) : OptionalLong.of(header.owner());
+    }
+    // A recycled file keeps its former header until the segment is started.
+    if (header != null && header.id() == id) {
       consumer.accept(
           new LogItem.SegmentStart(
               name, 0, header.firstIndex(), header.hardState(), header.start(), header.owner()));
       lastIndex = header.firstIndex() - 1;
+      chain = segments == 1 ? header.chain() : chain;
     }
-    int from = SegmentHeader.BYTES;
     if (!corrupt) {
       try {
-        last = walk.next(id, lastId, file, (record, bytes) -> show(name, record, bytes));
+        last = walk.next(id, highestId, file, (record, bytes) -> show(name, record, bytes));
         showEnd(name, last.end());
+        isAtEnd = last.end() instanceof SegmentScan.End.Open;
         return;
       } catch (CorruptLogException e) {
         if (e.getCause() instanceof UnsupportedFormatException unsupported) {
           throw unsupported;
         }
         corrupt(e);
-        if (e.file().equals(name)) {
-          from = Math.max(from, Sectors.next(Sectors.offset((int) e.offset()) + 1));
-        }
       }
-    } else if (!readable) {
-      consumer.accept(
-          new LogItem.Corruption(name, 0, lastIndex + 1, String.valueOf(file.headerError())));
+    } else if (header == null) {
+      corrupt(new CorruptLogException(name, 0, lastIndex + 1, String.valueOf(file.headerError())));
     }
-    if (readable) {
-      addUnchecked(name, new SegmentScan(SegmentHeader.decode(file.content()), file), from);
+    if (owner.isPresent()) {
+      addUnchecked(name, new RecordScan(owner.getAsLong(), id, file), file.content());
     }
   }
 
@@ -105,6 +123,10 @@ final class LogListing {
       } catch (CorruptLogException e) {
         corrupt(e);
       }
+    }
+    if (!isAtEnd) {
+      consumer.accept(
+          new LogItem.Gap(SegmentHeader.fileName(lastId), Sectors.position(listedOffset)));
     }
     CorruptLogException corruptLogException =
         corrupt ? null : Recovery.validate(segments, replay.start(), snapshots);
@@ -124,27 +146,41 @@ final class LogListing {
     }
   }
 
-  private void addUnchecked(String name, SegmentScan scan, int from) {
-    BatchFrame frame = scan.next(from);
-    while (frame != null) {
-      SegmentScan.End end = scan.resume(frame, (record, bytes) -> show(name, record, bytes));
-      if (end instanceof SegmentScan.End.Corrupt corruption) {
-        consumer.accept(
-            new LogItem.Corruption(
-                name, Sectors.position(corruption.offset()), lastIndex + 1, corruption.reason()));
-      } else {
-        showEnd(name, end);
+  private void addUnchecked(String name, RecordScan scan, ByteBuffer file) {
+    for (LogRecord record = scan.next(); record != null; record = scan.next()) {
+      int position = Sectors.position(record.offset());
+      isAtEnd = record.kind() != LogRecord.SEAL;
+      if (record.offset() <= listedOffset) {
+        continue;
       }
-      frame = scan.next(frame.offset() + Sectors.CONTENT_BYTES);
+      if (record.previous() != chain) {
+        if (!isReported) {
+          corrupt(
+              new CorruptLogException(name, position, lastIndex + 1, "earlier records are lost"));
+        }
+        consumer.accept(new LogItem.Gap(name, position));
+        chain = record.previous();
+      }
+      if (record.kind() == LogRecord.SEAL) {
+        consumer.accept(
+            new LogItem.SegmentEnd(name, position, SegmentHeader.fileName(record.index())));
+      } else if (show(name, record, file) != null) {
+        consumer.accept(new LogItem.Gap(name, position));
+      }
     }
+    isAtEnd &= scan.isAtEnd();
   }
 
   private void corrupt(CorruptLogException e) {
     corrupt = true;
+    isReported = true;
     consumer.accept(new LogItem.Corruption(e.file(), e.offset(), e.index(), e.why()));
   }
 
   private @Nullable String show(String name, LogRecord record, ByteBuffer file) {
+    chain = record.checksum();
+    listedOffset = record.offset();
+    isReported = false;
     if (record.kind() == LogRecord.HARD_STATE) {
       consumer.accept(
           new LogItem.HardStateChanged(

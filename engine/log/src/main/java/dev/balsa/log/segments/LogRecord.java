@@ -47,7 +47,7 @@ public record LogRecord(
   public static final int ENTRY = 2;
 
   /** The end mark of a segment, indicating that the next segment exists. */
-  static final int SEAL = 3;
+  public static final int SEAL = 3;
 
   /** Moves the start of the log past an entry that a snapshot covers (§7). */
   public static final int START = 4;
@@ -76,6 +76,12 @@ public record LogRecord(
     int value = checksum.of(into, start + Integer.BYTES, into.position());
     into.putInt(start, value);
     return value;
+  }
+
+  /** Returns whether a header at the offset would have a known kind and its zero bytes. */
+  static boolean isPlausible(ByteBuffer file, int offset) {
+    int kind = file.get(offset + 12);
+    return kind >= HARD_STATE && kind <= START && file.getShort(offset + 14) == 0;
   }
 
   /** Returns the record at the offset, or null if no valid record ends within the limit. */

@@ -225,8 +225,9 @@ public final class Recovery {
       return null;
     }
     int recordsBytes = torn.recordsEnd() - torn.offset() - BatchFrame.HEAD_BYTES;
-    SegmentScan scan = new SegmentScan(last.header(), last.file());
-    int previous = Objects.requireNonNull(scan.next(torn.offset())).previous();
+    Checksum checksum = new Checksum(last.header().owner(), last.header().id());
+    BatchFrame frame = BatchFrame.decode(last.file().content(), torn.offset(), checksum);
+    int previous = Objects.requireNonNull(frame).previous();
     return new BatchFrame(torn.offset(), last.sequence(), recordsBytes, torn.offset(), previous);
   }
 

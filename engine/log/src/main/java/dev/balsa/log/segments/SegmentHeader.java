@@ -123,7 +123,7 @@ public record SegmentHeader(
    * @param fileBytes the size of the file
    */
   public static @Nullable String validate(ByteBuffer file, long fileBytes) {
-    if (file.limit() < BYTES) {
+    if (file.limit() < BYTES || fileBytes < Sectors.SECTOR_BYTES) {
       return "the file has " + fileBytes + " bytes, too few for a header";
     }
     if (file.getLong(0) != MAGIC || file.getInt(8) != checksum(file)) {

@@ -19,8 +19,11 @@ public final class SegmentImage {
   /** Creates an image that takes ownership of a buffer containing the whole file. */
   public SegmentImage(ByteBuffer file) {
     this.fileBytes = file.limit();
-    this.stamps = Sectors.stripStamps(file);
-    this.content = file;
+    // A shortened file can have intact records in its incomplete last sector.
+    int paddedBytes = Sectors.roundUp(file.limit());
+    this.content =
+        paddedBytes == fileBytes ? file : ByteBuffer.allocate(paddedBytes).put(file).clear();
+    this.stamps = Sectors.stripStamps(content);
   }
 
   /** Reads the file of the given segment. */
@@ -61,6 +64,12 @@ public final class SegmentImage {
   public boolean isUnwritten(Sectors sectors, int offset) {
     int sector = offset / Sectors.CONTENT_BYTES;
     return sectors.isUnwritten(stamps[sector], sector);
+  }
+
+  /** Returns the owner of a segment, assuming that the sector at the offset was written for it. */
+  long stampedOwner(long id, int offset) {
+    int sector = offset / Sectors.CONTENT_BYTES;
+    return Sectors.owner(id, stamps[sector], sector);
   }
 
   /** Returns whether any sector in the range was never written for this segment. */

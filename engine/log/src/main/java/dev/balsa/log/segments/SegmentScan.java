@@ -94,29 +94,6 @@ public final class SegmentScan {
     return new End.Open(offset);
   }
 
-  /**
-   * Returns the first batch with a valid header at or after the offset, or null if there is none.
-   * Used to skip corruption.
-   */
-  public @Nullable BatchFrame next(int offset) {
-    for (int sector = offset; sector < file.limit(); sector += Sectors.CONTENT_BYTES) {
-      BatchFrame frame = BatchFrame.decode(file, sector, checksum);
-      if (frame != null) {
-        return frame;
-      }
-    }
-    return null;
-  }
-
-  /** Resumes after corruption at a batch returned by {@link #next}. */
-  public End resume(BatchFrame frame, Visitor visitor) {
-    chain = frame.previous();
-    sequence = frame.sequence();
-    End end = batch(frame, visitor);
-    sequence++;
-    return end == null ? new End.Open(frame.end()) : end;
-  }
-
   private End withoutFrame(int offset) {
     if (image.isUnwritten(sectors, offset)) {
       boolean any = image.hasWritten(sectors, offset);

@@ -2,6 +2,7 @@ package dev.balsa.log.snapshots;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.ConfigurationCodec;
+import dev.balsa.core.LogId;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.Sectors;
@@ -65,6 +66,12 @@ public record SnapshotHeader(long owner, int chunkBytes, SnapshotMeta meta, bool
   /** Returns whether the name is that of a complete snapshot. Such names sort by index. */
   public static boolean isSnapshot(String fileName) {
     return NAME.matcher(fileName).matches();
+  }
+
+  /** Returns the last entry of a snapshot, given the name of its file or of its list. */
+  public static LogId lastEntry(String fileName) {
+    String[] parts = fileName.split("[-.]", -1);
+    return new LogId(Long.parseLong(parts[1], 16), Long.parseLong(parts[2], 16));
   }
 
   /** Returns whether the name is that of an incomplete snapshot. */

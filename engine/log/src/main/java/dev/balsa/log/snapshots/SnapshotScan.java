@@ -62,11 +62,7 @@ public final class SnapshotScan {
    */
   public static SnapshotScan of(String name, Disk.File file, @Nullable LogSettings settings)
       throws IOException {
-    ByteBuffer first = read(file, 0, SnapshotHeader.BYTES_MIN);
-    int headerBytes = SnapshotHeader.bytes(first);
-    if (headerBytes > SnapshotHeader.BYTES_MIN) {
-      first = read(file, 0, headerBytes);
-    }
+    ByteBuffer first = readHeader(file);
     String complaint = SnapshotHeader.validate(first);
     if (complaint != null) {
       throw new CorruptSnapshotException(name, 0, complaint);
@@ -81,6 +77,12 @@ public final class SnapshotScan {
               header.owner(), settings.owner()));
     }
     return new SnapshotScan(name, file, first, header);
+  }
+
+  static ByteBuffer readHeader(Disk.File file) throws IOException {
+    ByteBuffer first = read(file, 0, SnapshotHeader.BYTES_MIN);
+    int headerBytes = SnapshotHeader.bytes(first);
+    return headerBytes > SnapshotHeader.BYTES_MIN ? read(file, 0, headerBytes) : first;
   }
 
   /** Returns the header. */
@@ -163,13 +165,7 @@ public final class SnapshotScan {
       int length = (int) Math.min(header.chunkBytes(), chunksEnd - start);
       chunk.clear().limit(length);
       file.read(start, chunk);
-      boolean whole =
-          !chunk.hasRemaining()
-              && length > CHUNK_HEAD_BYTES
-              && chunk.getInt(4) == length - CHUNK_HEAD_BYTES
-              && chunk.getLong(8) == number
-              && chunk.getInt(0) == checksum.of(chunk, Integer.BYTES, length);
-      if (!whole) {
+      if (chunk.hasRemaining() || !isChunk(chunk, number, checksum)) {
         throw corrupt(start, "chunk " + number + " does not match its checksum");
       }
       chunk.flip();
@@ -178,7 +174,15 @@ public final class SnapshotScan {
     return chunk;
   }
 
-  private static ByteBuffer read(Disk.File file, long position, int length) throws IOException {
+  /** Returns whether a buffer holds exactly the chunk with the given number, up to its limit. */
+  static boolean isChunk(ByteBuffer chunk, long number, Checksum checksum) {
+    return chunk.limit() > CHUNK_HEAD_BYTES
+        && chunk.getInt(4) == chunk.limit() - CHUNK_HEAD_BYTES
+        && chunk.getLong(8) == number
+        && chunk.getInt(0) == checksum.of(chunk, Integer.BYTES, chunk.limit());
+  }
+
+  static ByteBuffer read(Disk.File file, long position, int length) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(length);
     file.read(position, bytes);
     return bytes.flip();

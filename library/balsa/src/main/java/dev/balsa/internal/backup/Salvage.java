@@ -3,14 +3,18 @@ package dev.balsa.internal.backup;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
+import dev.balsa.core.LogId;
 import dev.balsa.internal.machine.CombinedMachine;
 import dev.balsa.kv.Commands;
+import dev.balsa.kv.ReadableCopy;
 import dev.balsa.kv.SkippedRequests;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreSalvage;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.table.TableSettings;
+import dev.balsa.log.CorruptLogException;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.backup.ImportDirectory;
 import dev.balsa.log.backup.LogBackup;
 import dev.balsa.log.backup.ReadableLog;
@@ -19,9 +23,12 @@ import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.FileFormats;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.files.FileList;
 import dev.balsa.log.files.StateDirectory;
 import dev.balsa.log.files.StateFiles;
+import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
+import dev.balsa.log.snapshots.ReadableSnapshot;
 import dev.balsa.node.Build;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.StateMachine;
@@ -31,19 +38,24 @@ import dev.balsa.node.sessions.Sessions;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What can be read of a damaged data directory or backup: the state after {@link #appliedIndex},
- * without the keys in {@link #losses}.
+ * apart from the {@link #losses}.
  *
  * @param store the readable part of the store; its snapshot includes the application's state
  *     machines
  * @param staleRanges the keys that entries after {@code appliedIndex} may have written or deleted.
  *     Includes {@link KeyRange#ALL} if some of those entries cannot be read
+ * @param lostParts the parts of the state, other than keys, that were in a damaged snapshot
  * @param machineCommands the commands for the state machines that follow their snapshot
  * @param appliedIndex the last entry that the state includes
  * @param logProblem why entries after {@code appliedIndex} are or may be missing, or null if the
@@ -52,71 +64,104 @@ import org.jspecify.annotations.Nullable;
  */
 public record Salvage(
     StoreBuilder.Built store,
-    StoreSalvage.Losses losses,
+    ReadableCopy.Losses losses,
     List<KeyRange> staleRanges,
+    Set<Part> lostParts,
     List<Bytes> machineCommands,
     long appliedIndex,
     @Nullable String logProblem,
     List<String> voterAddresses) {
 
+  /** A part of the state that is lost as a whole or not at all. */
+  public enum Part {
+    /** The leases. A key that was attached to one expires after a second. */
+    LEASES,
+    /** The users and roles. Authentication is disabled. */
+    AUTHENTICATION,
+    /** The application's state machines, if it has any. */
+    STATE_MACHINES
+  }
+
+  /** Returns whether it is certain that the state lacks nothing that the source has stored. */
+  public boolean isComplete() {
+    return losses.isEmpty() && staleRanges.isEmpty() && lostParts.isEmpty() && logProblem == null;
+  }
+
   /**
    * Reads a backup or the directory of a stopped member, without modifying it.
    *
    * @param target receives the tables of the new store
-   * @throws dev.balsa.log.CorruptLogException if the snapshot that the log needs is corrupt
+   * @throws CorruptLogException if nothing can be salvaged
+   * @throws UnsupportedFormatException if the data needs a newer build
    * @throws IllegalArgumentException if the directory has no data
    * @throws IOException if the log or the snapshot cannot be read, a table cannot be opened, or the
    *     files change
    */
   public static Salvage read(Path source, ImportDirectory target, TableSettings settings)
       throws IOException {
-    int highestLevel = Build.current().highestLevel();
     DataDirectory.requireFinished(source);
-    FileFormats.check(source, highestLevel);
     ReadableLog log = new ReadableLog(FileDisk.at(source));
+    FileList listed = log.listedFiles();
     // Throws if a table exists but cannot be opened. Missing permissions are not lost data.
-    LogScanner.of(source).verifyFiles(log.files(), /* readsContents= */ false);
-    try (StateDirectory files = new StateDirectory(FileDisk.at(source))) {
-      Replay replay = new Replay(files.open(log.files()), settings, log.start().index());
-      log.readSnapshot(content -> SnapshotContent.restore(content, replay.sessions));
-      boolean hasGap = log.readEntries(replay::accept);
+    FileList all = log.allFiles();
+    LogScanner.of(source).verifyFiles(listed == null ? all : listed, /* readsContents= */ false);
+    try (StateDirectory directory = new StateDirectory(FileDisk.at(source))) {
+      StateFiles files = directory.open(listed == null ? all : listed);
+      Replay replay = new Replay(new StoreSalvage(files, listed != null, settings));
+      LogId start = replay.restore(log, source);
+      long batchBytesMax = Runtime.getRuntime().maxMemory() / 8;
+      replay.salvage.rebuildIndexes(new StoreBuilder(settings, target.files()), batchBytesMax);
+      boolean hasGap = log.readEntries(start, replay::accept);
       String recorded = LogBackup.recorded(source, "lastIndex");
       if (recorded.matches("[0-9]{1,18}")) {
         // A backup records where its log ends, and may have copied a later write in part.
-        hasGap = replay.readIndex < Long.parseLong(recorded) || (hasGap && !log.isIntact());
-      }
-      if (replay.appliedIndex == 0) {
-        throw new IllegalArgumentException(
-            source + " has neither an intact snapshot nor the first entry of a log");
+        hasGap =
+            replay.readIndex < Long.parseLong(recorded)
+                || (hasGap && !LogScanner.of(source).verify().isIntact());
       }
       StoreBuilder builder = new StoreBuilder(settings, target.files());
-      StoreSalvage.Losses losses =
-          StoreSalvage.copy(replay.store.view(), builder, Runtime.getRuntime().maxMemory() / 8);
+      ReadableCopy.Losses losses = replay.salvage.copy(builder, batchBytesMax);
       // A table that a running member has deleted is indistinguishable from a lost one.
-      if (!LogScanner.of(source).files().equals(log.files())) {
+      if (!Objects.equals(listed, new ReadableLog(FileDisk.at(source)).listedFiles())) {
         throw new IOException("the files in " + source + " have changed; stop its member first");
       }
       StoreBuilder.Built built = builder.build();
+      if (replay.appliedIndex == 0 || (!replay.salvage.hasHead() && built.view().keyCount() == 0)) {
+        throw nothingToSalvage(source);
+      }
       if (replay.problem != null || hasGap) {
         log.readEntriesAfter(replay.appliedIndex, replay::skip);
       }
-      FrozenState snapshot =
-          out -> {
-            replay.machines.writeTo(out);
-            built.snapshot().writeTo(out);
-          };
-      String voters = LogBackup.recorded(source, "voters");
       return new Salvage(
-          new StoreBuilder.Built(built.view(), snapshot, built.files()),
+          new StoreBuilder.Built(built.view(), replay.snapshot(built), built.files()),
           losses,
           replay.skipped.staleRanges(replay.store.view(), built.view(), hasGap),
+          replay.lostParts(),
           replay.machineCommands,
           replay.appliedIndex,
           replay.problem == null && hasGap ? "the log is corrupt or incomplete" : replay.problem,
-          voters.isEmpty()
-              ? DirectorySummary.voterAddresses(source, source, highestLevel)
-              : voters.lines().toList());
+          voterAddresses(source));
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
     }
+  }
+
+  private static IOException nothingToSalvage(Path source) throws IOException {
+    FileFormats.check(source, Build.current().highestLevel());
+    for (LogItem finding : LogScanner.of(source).verify().findings()) {
+      if (finding instanceof LogItem.Corruption corruption) {
+        return corruption.toException();
+      }
+    }
+    throw new IllegalArgumentException(
+        source + " has neither a snapshot nor the first entry of a log");
+  }
+
+  private static List<String> voterAddresses(Path source) throws IOException {
+    String recorded = LogBackup.recorded(source, "voters");
+    return recorded.isEmpty()
+        ? DirectorySummary.voterAddresses(source, source, Build.current().highestLevel())
+        : recorded.lines().toList();
   }
 
   /**
@@ -125,26 +170,81 @@ public record Salvage(
    * commands of its state machines are collected for the new members to apply.
    */
   private static final class Replay implements StateMachine {
-    final Store store = new Store();
+    final StoreSalvage salvage;
+    final Store store;
     final Sessions sessions = new Sessions(this);
     final List<Bytes> machineCommands = new ArrayList<>();
     final SkippedRequests skipped = new SkippedRequests();
-    final StateFiles files;
-    final TableSettings settings;
-    FrozenState machines = out -> {};
+    @Nullable FrozenState machines;
+    boolean hasExactState;
     long appliedIndex;
     long readIndex;
     @Nullable String problem;
 
-    Replay(StateFiles files, TableSettings settings, long snapshotIndex) {
-      this.files = files;
-      this.settings = settings;
-      this.appliedIndex = snapshotIndex;
-      this.readIndex = snapshotIndex;
+    Replay(StoreSalvage salvage) {
+      this.salvage = salvage;
+      this.store = salvage.store();
+    }
+
+    /** Restores the best state that is available, and returns the last entry that it includes. */
+    LogId restore(ReadableLog log, Path source) throws IOException {
+      log.readSnapshot(this::restoreIfIntact);
+      if (!hasExactState) {
+        long[] reached = {0};
+        log.readEntries(LogId.ORIGIN, entry -> reached[0] = entry.index());
+        if (reached[0] >= log.start().index()) {
+          machines = out -> {};
+          hasExactState = true;
+          return LogId.ORIGIN;
+        }
+        // Only now does a version field matter, which may itself be the damaged part of a file.
+        FileFormats.check(source, Build.current().highestLevel());
+        if (!log.readSnapshot(
+            file -> salvage.restoreRemains(file::readUnverified, file.sizeBytes()))) {
+          salvage.restoreRemains((position, into) -> {}, 0);
+        }
+      }
+      appliedIndex = log.start().index();
+      readIndex = appliedIndex;
+      return log.start();
+    }
+
+    private void restoreIfIntact(ReadableSnapshot snapshot) throws IOException {
+      try {
+        SnapshotContent.restore(snapshot.verifiedContent(), sessions);
+        hasExactState = true;
+      } catch (UnsupportedFormatException newer) {
+        throw newer;
+      } catch (IOException incomplete) {
+        hasExactState = false;
+      }
+    }
+
+    Set<Part> lostParts() {
+      Set<Part> parts =
+          salvage.hasHead()
+              ? EnumSet.noneOf(Part.class)
+              : EnumSet.of(Part.LEASES, Part.AUTHENTICATION);
+      if (machines == null) {
+        parts.add(Part.STATE_MACHINES);
+      }
+      return parts;
+    }
+
+    FrozenState snapshot(StoreBuilder.Built built) {
+      return out -> {
+        if (machines != null) {
+          machines.writeTo(out);
+        }
+        built.snapshot().writeTo(out);
+      };
     }
 
     void accept(Entry entry) {
       readIndex = entry.index();
+      if (!hasExactState) {
+        problem = "the snapshot is damaged, so the outcome of the later entries is unknown";
+      }
       if (problem != null) {
         return;
       }
@@ -153,10 +253,21 @@ public record Salvage(
           store.termStarted(entry);
         } else if (entry.kind() == EntryKind.COMMAND) {
           sessions.apply(entry);
+        } else {
+          checkLevel(entry);
         }
         appliedIndex = entry.index();
       } catch (CorruptFileException unreadable) {
         problem = unreadable.getMessage();
+      }
+    }
+
+    private static void checkLevel(Entry entry) {
+      int level = entry.configuration().level();
+      int highestLevel = Build.current().highestLevel();
+      if (level > highestLevel) {
+        throw new UncheckedIOException(
+            new UnsupportedFormatException("entry " + entry.index(), level, highestLevel));
       }
     }
 
@@ -183,7 +294,7 @@ public record Salvage(
     public void restore(InputStream snapshot) throws IOException {
       InputStream in = new BufferedInputStream(snapshot);
       machines = CombinedMachine.readHeader(in);
-      StoreSalvage.restore(store, in, files, settings);
+      salvage.restore(in);
     }
   }
 }

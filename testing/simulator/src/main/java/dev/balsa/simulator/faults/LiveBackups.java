@@ -6,6 +6,7 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.backup.BackupCopy;
 import dev.balsa.log.backup.ReadableLog;
+import dev.balsa.log.files.FileList;
 import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.files.StateDirectory;
 import dev.balsa.node.driver.SnapshotContent;
@@ -19,6 +20,7 @@ import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.marks.SimMarks;
 import java.io.IOException;
+import java.util.Objects;
 
 /**
  * Backs up running members while their files change, and checks that each backup restores the state
@@ -95,19 +97,25 @@ final class LiveBackups {
   private void check(ReadableLog log, SimDisk backup, long index) throws IOException {
     Store store = new Store();
     Sessions sessions = new Sessions(store);
-    store.fileState().open(new StateDirectory(backup).open(log.files()));
-    log.readSnapshot(content -> SnapshotContent.restore(content, sessions));
+    store
+        .fileState()
+        .open(
+            new StateDirectory(backup)
+                .open(Objects.requireNonNullElse(log.listedFiles(), FileList.EMPTY)));
+    log.readSnapshot(snapshot -> SnapshotContent.restore(snapshot.verifiedContent(), sessions));
     long[] restored = {log.start().index()};
-    log.readEntries(entry -> {
-      if (entry.index() <= index) {
-        restored[0] = entry.index();
-        if (entry.kind() == EntryKind.NO_OP) {
-          sessions.termStarted(entry);
-        } else if (entry.kind() == EntryKind.COMMAND) {
-          sessions.apply(entry);
-        }
-      }
-    });
+    log.readEntries(
+        log.start(),
+        entry -> {
+          if (entry.index() <= index) {
+            restored[0] = entry.index();
+            if (entry.kind() == EntryKind.NO_OP) {
+              sessions.termStarted(entry);
+            } else if (entry.kind() == EntryKind.COMMAND) {
+              sessions.apply(entry);
+            }
+          }
+        });
     StoreView view = store.view();
     if (restored[0] < index
         || view.appliedIndex() != world.model().at(restored[0]).appliedIndex()) {
