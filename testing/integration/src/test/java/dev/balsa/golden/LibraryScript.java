@@ -64,6 +64,13 @@ final class LibraryScript {
           "result " + outcome,
           command(new Ledger.Audit(outcome, List.of(new Ledger.Note("é")), Map.of("ann", 1L))));
     }
+    long session = log.add("open a session for audits", new Open(LIMITS.withResultsMax(16)));
+    Bytes audit = command(new Ledger.Audit(Ledger.Outcome.THROWS, List.of(), Map.of()));
+    for (int number = 1; number <= 7; number++) {
+      log.add("audit " + number, new Numbered(session, number, 1, 0, audit));
+    }
+    log.add("repeated audit with a stored result", new Numbered(session, 6, 1, 0, audit));
+    log.add("repeated audit with a discarded result", new Numbered(session, 7, 1, 0, audit));
   }
 
   /** Adds changes that a directory has only in its log, after its snapshot. */

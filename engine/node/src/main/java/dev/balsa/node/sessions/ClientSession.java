@@ -111,7 +111,8 @@ public final class ClientSession implements AutoCloseable {
    *
    * @return a future that completes with the state machine's result. It fails with {@link NotDone}
    *     if the command was not and never will be applied, or with {@link Unknown} if the outcome is
-   *     unknown
+   *     unknown, or if the response was lost and the result was {@linkplain
+   *     dev.balsa.node.StateMachine#isResultDiscardable discarded}
    */
   public CompletableFuture<Bytes> propose(Bytes command) {
     return propose(command, payload -> {});
@@ -265,7 +266,7 @@ public final class ClientSession implements AutoCloseable {
         } else {
           call.failed(failure);
         }
-        if (attempt == call.attempts()) {
+        if (attempt == call.attempts() && !call.isResultDiscarded()) {
           window.scheduleResend(call, outOfOrder);
         }
         abandonIfExpired(call, failed);
@@ -281,7 +282,10 @@ public final class ClientSession implements AutoCloseable {
   }
 
   private boolean shouldAbandon(SessionCall call) {
-    return call.isUnretryable() || phase == Phase.CLOSED || clock.nanos() - call.deadlineNanos >= 0;
+    return call.isUnretryable()
+        || call.isResultDiscarded()
+        || phase == Phase.CLOSED
+        || clock.nanos() - call.deadlineNanos >= 0;
   }
 
   /** Abandons an expired call, unless an attempt is still in flight. */

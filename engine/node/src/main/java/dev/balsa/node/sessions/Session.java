@@ -7,6 +7,19 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of one client's session: its applied commands and their results. */
 final class Session {
+  /** How a result is stored. The order is part of the snapshot format and must not change. */
+  enum Retention {
+    /** The result counts toward the limits that reject commands and close sessions. */
+    REQUIRED,
+    /** The result is discardable and was stored. For those limits, it counts as empty. */
+    OPTIONAL,
+    /** The result is discardable and was not stored. It also counts as empty. */
+    DISCARDED
+  }
+
+  private static final Bytes DISCARDED_RESULT =
+      new SessionResult.Rejected(SessionResult.Reason.RESULT_DISCARDED).encode();
+
   /** The longest array that ZGC packs densely in a server's heap. */
   private static final int SMALL_ARRAY_BYTES = 500 << 10;
 
@@ -19,10 +32,15 @@ final class Session {
   private final long openedMillis;
   private final long generation;
   private final TreeMap<Long, Bytes> results;
+
+  /** The retention of each result, unless it is {@link Retention#REQUIRED}. */
+  private final TreeMap<Long, Retention> retentions = new TreeMap<>();
+
   private long usedMillis;
   private long usedIndex;
   private long acknowledgedBelow = 1;
   private long resultBytes;
+  private long optionalBytes;
   private long resultHash;
 
   Session(long id, long owner, SessionLimits limits, long openedMillis, long generation) {
@@ -44,10 +62,12 @@ final class Session {
     this.openedMillis = from.openedMillis;
     this.generation = generation;
     this.results = new TreeMap<>(from.results);
+    this.retentions.putAll(from.retentions);
     this.usedMillis = from.usedMillis;
     this.usedIndex = from.usedIndex;
     this.acknowledgedBelow = from.acknowledgedBelow;
     this.resultBytes = from.resultBytes;
+    this.optionalBytes = from.optionalBytes;
     this.resultHash = from.resultHash;
   }
 
@@ -99,8 +119,18 @@ final class Session {
     return results;
   }
 
+  /** Returns the size of the results, with discardable ones counted as empty. */
   long resultBytes() {
     return resultBytes;
+  }
+
+  /** Returns the size of the {@link Retention#OPTIONAL} results. */
+  long optionalBytes() {
+    return optionalBytes;
+  }
+
+  Retention retention(long number) {
+    return retentions.getOrDefault(number, Retention.REQUIRED);
   }
 
   /** Returns the log time at which the session expires. */
@@ -120,12 +150,9 @@ final class Session {
     }
     acknowledgedBelow = below;
     SortedMap<Long, Bytes> over = results.headMap(below);
-    over.forEach((number, repeated) -> {
-      Bytes result = unwrapped(repeated);
-      resultBytes -= bytes(result);
-      resultHash -= hash(number, result);
-    });
+    over.forEach((number, repeated) -> count(number, repeated, -1));
     over.clear();
+    retentions.headMap(below).clear();
   }
 
   /**
@@ -136,18 +163,36 @@ final class Session {
     return results.get(number);
   }
 
-  void keep(long number, Bytes result) {
-    results.put(number, new SessionResult.Done(result, true).encode());
-    resultBytes += bytes(result);
-    resultHash += hash(number, result);
+  void keep(long number, Bytes result, Retention retention) {
+    Bytes repeated =
+        retention == Retention.DISCARDED
+            ? DISCARDED_RESULT
+            : new SessionResult.Done(result, true).encode();
+    results.put(number, repeated);
+    if (retention != Retention.REQUIRED) {
+      retentions.put(number, retention);
+    }
+    count(number, repeated, 1);
   }
 
-  /** Returns the state machine's result within a value of {@link #result}. */
+  @SuppressWarnings("EnumOrdinal") // The order is part of the format.
+  private void count(long number, Bytes repeated, int sign) {
+    Bytes result = unwrapped(repeated);
+    Retention retention = retention(number);
+    resultBytes += sign * bytes(retention == Retention.REQUIRED ? result : Bytes.EMPTY);
+    optionalBytes += retention == Retention.OPTIONAL ? sign * bytes(result) : 0;
+    resultHash += sign * (hash(number, result) ^ retention.ordinal());
+  }
+
+  /** Returns the state machine's result within a value of {@link #result}; empty if discarded. */
   static Bytes unwrapped(Bytes repeated) {
-    return ((SessionResult.Done) SessionResult.decode(repeated)).result();
+    return SessionResult.decode(repeated) instanceof SessionResult.Done done
+        ? done.result()
+        : Bytes.EMPTY;
   }
 
-  private static long bytes(Bytes result) {
+  /** Returns the memory that a stored result needs. */
+  static long bytes(Bytes result) {
     long bytes = (long) SessionLimits.OVERHEAD_BYTES + result.length();
     return bytes <= SMALL_ARRAY_BYTES ? bytes : Math.ceilDiv(bytes, PAGE_BYTES) * PAGE_BYTES;
   }

@@ -25,6 +25,7 @@ final class SessionCall extends CompletableFuture<Bytes> {
   private int inFlight;
   private long responsesBefore;
   private boolean ambiguous;
+  private boolean resultDiscarded;
   private NotDone rejected =
       new NotDone(Reason.NO_LEADER, "timed out opening a session; it is safe to retry");
 
@@ -73,6 +74,11 @@ final class SessionCall extends CompletableFuture<Bytes> {
     return ambiguous;
   }
 
+  /** Returns whether the command was applied and a resend cannot obtain its result. */
+  boolean isResultDiscarded() {
+    return resultDiscarded;
+  }
+
   /** Resets the call for a new session. */
   void restart() {
     number = 0;
@@ -91,6 +97,10 @@ final class SessionCall extends CompletableFuture<Bytes> {
       case ACKNOWLEDGED -> {
         ambiguous = true;
         rejected = new NotDone(Reason.STOPPED, "the client has already abandoned this command");
+      }
+      case RESULT_DISCARDED -> {
+        ambiguous = true;
+        resultDiscarded = true;
       }
       case OUT_OF_ORDER -> rejected = outOfOrder();
       case TOO_MANY_RESULTS, TOO_MANY_BYTES, TOO_MANY_SESSIONS -> rejected = full(reason);
@@ -125,6 +135,13 @@ final class SessionCall extends CompletableFuture<Bytes> {
 
   /** Fails the call. */
   void fail() {
+    if (resultDiscarded) {
+      completeExceptionally(
+          new Unknown(
+              "the command was applied, but its response was lost, and the session had no room to"
+                  + " store the result; do not repeat the command"));
+      return;
+    }
     completeExceptionally(
         ambiguous
             ? new Unknown(

@@ -7,6 +7,11 @@ import io.soabase.recordbuilder.core.RecordBuilder;
  * The limits of sessions. They are stored in the log by the command that opens a session, so that
  * members with different settings still return the same results.
  *
+ * <p>A {@linkplain dev.balsa.node.StateMachine#isResultDiscardable discardable} result counts as
+ * empty toward the limits in bytes. Such results are measured separately against the same limits,
+ * and are discarded once one is reached. However, a session may always store {@code bytesMax /
+ * sessionsMax} bytes of them, so in total they can take twice {@code bytesMax}, plus one result.
+ *
  * @param sessionsMax the maximum number of open sessions. Beyond it, a remote session replaces one
  *     of an owner that has at least two more, or is rejected; any other replaces the least recently
  *     used; 1 to 100,000; the default is 1,000

@@ -23,7 +23,7 @@ public sealed interface SessionResult {
   record Done(Bytes result, boolean repeated) implements SessionResult {}
 
   /**
-   * The command was not applied.
+   * This entry did not apply the command.
    *
    * @param reason the reason
    */
@@ -44,7 +44,9 @@ public sealed interface SessionResult {
     /** An earlier command of the session has not been applied yet. */
     OUT_OF_ORDER(5),
     /** A remote session was not opened, because its table is full. */
-    TOO_MANY_SESSIONS(6);
+    TOO_MANY_SESSIONS(6),
+    /** An earlier entry has applied the command, and there was no room to store its result. */
+    RESULT_DISCARDED(7);
 
     private final int number;
 

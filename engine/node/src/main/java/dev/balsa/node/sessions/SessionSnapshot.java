@@ -3,6 +3,7 @@ package dev.balsa.node.sessions;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.log.UnsupportedFormatException;
+import dev.balsa.node.sessions.Session.Retention;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -26,10 +27,10 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
   /*
    * Format: "sessions", followed by 8-byte numbers: cluster level, log time, session count. For
    * each session: ID, owner, five limits, log times of the opening and the last use, index of the
-   * last use, first unacknowledged number, result count. For each result: number, length, bytes.
-   * Finally, the hash of the table, which the reader recomputes to detect omitted fields, and the
-   * CRC32C of everything before it. Once a remote session has been opened, all this is preceded
-   * by "rclients" and the table of remote sessions in the same format.
+   * last use, first unacknowledged number, result count. For each result: number, 4-byte retention,
+   * 4-byte length, bytes. Finally, the hash of the table, which the reader recomputes to
+   * detect omitted fields, and the CRC32C of everything before it. Once a remote session has been
+   * opened, all this is preceded by "rclients" and the table of remote sessions in the same format.
    */
 
   static final Bytes MARK = Bytes.utf8("sessions");
@@ -51,6 +52,7 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
     out.flush();
   }
 
+  @SuppressWarnings("EnumOrdinal") // The order is part of the format.
   private static void write(Session session, DataOutputStream out) throws IOException {
     SessionLimits limits = session.limits();
     out.writeLong(session.id());
@@ -68,7 +70,8 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
     for (Map.Entry<Long, Bytes> result : session.results().entrySet()) {
       Bytes value = Session.unwrapped(result.getValue());
       out.writeLong(result.getKey());
-      out.writeLong(value.length());
+      out.writeInt(session.retention(result.getKey()).ordinal());
+      out.writeInt(value.length());
       out.write(value.sharedArray(), value.sharedOffset(), value.length());
     }
   }
@@ -123,6 +126,7 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
     }
   }
 
+  @SuppressWarnings("EnumOrdinal") // The order is part of the format.
   private static Session readSession(DataInputStream in) throws IOException {
     long id = in.readLong();
     long owner = in.readLong();
@@ -134,19 +138,23 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
     session.forget(in.readLong());
     for (long left = in.readLong(); left > 0; left--) {
       long number = in.readLong();
-      int length = small(in);
+      int retention = inRange(in.readInt(), Retention.values().length - 1);
+      int length = inRange(in.readInt(), RESULT_BYTES_MAX);
       byte[] result = in.readNBytes(length);
       if (result.length < length) {
         throw malformed("is truncated within a result");
       }
-      session.keep(number, Bytes.wrap(result));
+      session.keep(number, Bytes.wrap(result), Retention.values()[retention]);
     }
     return session;
   }
 
   private static int small(DataInputStream in) throws IOException {
-    long value = in.readLong();
-    if (value < 0 || value > RESULT_BYTES_MAX) {
+    return inRange(in.readLong(), RESULT_BYTES_MAX);
+  }
+
+  private static int inRange(long value, int max) throws IOException {
+    if (value < 0 || value > max) {
       throw malformed("contains the value " + value + ", which is out of range");
     }
     return (int) value;

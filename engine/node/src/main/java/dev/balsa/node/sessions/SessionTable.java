@@ -2,6 +2,7 @@ package dev.balsa.node.sessions;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
+import dev.balsa.node.sessions.Session.Retention;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -49,6 +50,7 @@ final class SessionTable {
 
   private long nowMillis;
   private long resultBytes;
+  private long optionalBytes;
   private long hash;
   private long generation;
 
@@ -211,15 +213,31 @@ final class SessionTable {
   }
 
   /** Stores the result of a command in a session that {@link #use} returned. */
-  void keep(Session session, long number, Bytes result) {
+  void keep(Session session, long number, Bytes result, boolean isDiscardable) {
+    Retention retention = isDiscardable ? retention(session, result) : Retention.REQUIRED;
     count(session, -1);
-    session.keep(number, result);
+    session.keep(number, result, retention);
     count(session, 1);
+  }
+
+  /**
+   * Decides whether there is room for a discardable result. A session can always use its equal
+   * share of the table, because a client that holds the rest cannot be made to release it.
+   */
+  private Retention retention(Session session, Bytes result) {
+    SessionLimits limits = session.limits();
+    boolean isWithinShare =
+        session.optionalBytes() + Session.bytes(result) <= limits.bytesMax() / limits.sessionsMax();
+    return session.optionalBytes() < limits.resultBytesMax()
+            && (optionalBytes < limits.bytesMax() || isWithinShare)
+        ? Retention.OPTIONAL
+        : Retention.DISCARDED;
   }
 
   private void count(Session session, int sign) {
     hash += sign * session.hash();
     resultBytes += sign * session.resultBytes();
+    optionalBytes += sign * session.optionalBytes();
     Usage usage = owners.computeIfAbsent(session.owner(), owner -> new Usage());
     usage.sessions += sign;
     usage.resultBytes += sign * session.resultBytes();

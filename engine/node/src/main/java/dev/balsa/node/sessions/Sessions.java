@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * change of leader can lose one command but keep a later one. Each command therefore has a sequence
  * number. The next number is applied, and its result remains part of the state until the client
  * acknowledges it. A duplicate returns the stored result. An out-of-order command is rejected and
- * must be resent.
+ * must be resent. A {@linkplain StateMachine#isResultDiscardable discardable} result is stored only
+ * if there is room for it; otherwise a duplicate learns only that the command was applied.
  *
  * <p>All members must make the same decisions, so the limits and the time by which sessions expire
  * come from the commands, never from local settings or clocks. The sessions of remote clients have
@@ -185,7 +186,8 @@ public final class Sessions implements StateMachine {
       interrupted = session;
       throw e;
     }
-    sessions.keep(session, command.number(), result);
+    sessions.keep(
+        session, command.number(), result, machine.isResultDiscardable(command.command()));
     return new Done(result, false).encode();
   }
 

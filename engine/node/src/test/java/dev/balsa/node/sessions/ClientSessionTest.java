@@ -29,11 +29,24 @@ import org.junit.jupiter.api.Test;
 class ClientSessionTest {
   private static final SessionLimits LIMITS = new SessionLimits(1_000, 4, 1 << 20, 1 << 28, 4_000);
   private static final NodeLimits TIMES = NodeLimits.DEFAULT.withTimeouts(5000, 1000);
+  private static final Bytes LARGE_RESULT = Bytes.wrap(new byte[LIMITS.resultBytesMax()]);
 
   private record Pending(Bytes command, CompletableFuture<Bytes> respond) {}
 
   private final TestClock clock = new TestClock();
-  private final ListMachine machine = new ListMachine();
+  private final ListMachine machine =
+      new ListMachine() {
+        @Override
+        public Bytes apply(Entry entry) {
+          Bytes count = super.apply(entry);
+          return isResultDiscardable(entry.payload()) ? LARGE_RESULT : count;
+        }
+
+        @Override
+        public boolean isResultDiscardable(Bytes command) {
+          return command.utf8().startsWith("large");
+        }
+      };
   private final Sessions sessions = new Sessions(machine);
   private final ArrayDeque<Pending> pending = new ArrayDeque<>();
   private final List<SessionCommand> seen = new ArrayList<>();
@@ -127,6 +140,43 @@ class ClientSessionTest {
     assertThat(List.of(resultOf(a), resultOf(b), resultOf(c)))
         .containsExactly(Bytes.utf8("2"), Bytes.utf8("3"), Bytes.utf8("4"));
     assertThat(numbers()).containsExactly(2L, 3L, 4L, 3L, 4L);
+  }
+
+  @Test
+  void reportsDiscardedResultWithoutRepeatingCommand() {
+    openSession();
+    CompletableFuture<Bytes> stored = propose("large 1");
+    CompletableFuture<Bytes> discarded = propose("large 2");
+    CompletableFuture<Bytes> later = propose("c");
+    fail(true, unknown());
+    fail(true, unknown());
+    respondToAll();
+    assertThat(stored).isCompletedWithValue(LARGE_RESULT);
+    assertThat(discarded.exceptionNow())
+        .isInstanceOf(Unknown.class)
+        .hasMessageContaining("the command was applied");
+    assertThat(later).isCompletedWithValue(Bytes.utf8("4"));
+    CompletableFuture<Bytes> next = propose("d");
+    respondToAll();
+    assertThat(next).isCompletedWithValue(Bytes.utf8("5"));
+    assertThat(machine.applied()).containsExactly("first", "large 1", "large 2", "c", "d");
+  }
+
+  @Test
+  void waitsForFirstResponseIfResultIsDiscarded() {
+    openSession();
+    CompletableFuture<Bytes> stored = propose("large 1");
+    CompletableFuture<Bytes> discarded = propose("large 2");
+    fail(true, unknown());
+    Pending delayed = pending.remove();
+    Bytes response = apply(delayed.command());
+    respondToAll();
+    session.tick();
+    assertThat(pending).isEmpty();
+    assertThat(discarded).isNotDone();
+    delayed.respond().complete(response);
+    assertThat(stored).isCompletedWithValue(LARGE_RESULT);
+    assertThat(discarded).isCompletedWithValue(LARGE_RESULT);
   }
 
   private List<Long> numbers() {

@@ -180,6 +180,11 @@ public record Salvage(
     }
 
     @Override
+    public boolean isResultDiscardable(Bytes command) {
+      return !CombinedMachine.isForStore(command);
+    }
+
+    @Override
     public void restore(InputStream snapshot) throws IOException {
       InputStream in = new BufferedInputStream(snapshot);
       machines = CombinedMachine.readHeader(in);

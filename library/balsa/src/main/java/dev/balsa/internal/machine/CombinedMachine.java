@@ -174,6 +174,12 @@ public final class CombinedMachine implements StateMachine {
         : store.classify(command);
   }
 
+  /** A salvage replays the log without the application's classes, and thus without its results. */
+  @Override
+  public boolean isResultDiscardable(Bytes command) {
+    return !isForStore(command);
+  }
+
   private static String missing(String name) {
     return "this application has no state machine "
         + name

@@ -42,6 +42,7 @@ public final class AppliedAtMostOnce {
   }
 
   private static final String ONCE = "a session's command is applied at most once";
+  private static final String SAME_RESULT = "a duplicate command returns the same result";
 
   private final Consumer<What> noticed;
   private final Map<Bytes, Fate> fates = new HashMap<>();
@@ -91,6 +92,8 @@ public final class AppliedAtMostOnce {
           case EXPIRED -> noticed.accept(What.EXPIRED);
           case OUT_OF_ORDER -> noticed.accept(What.OUT_OF_ORDER);
           case TOO_MANY_RESULTS, TOO_MANY_BYTES, TOO_MANY_SESSIONS -> {}
+          case RESULT_DISCARDED ->
+              throw new InvariantViolation(SAME_RESULT, "the store's result was discarded");
         }
       }
       case SessionResult.Opened opened ->
@@ -118,8 +121,7 @@ public final class AppliedAtMostOnce {
 
   private void repeated(Place number, Fate fate, Bytes result) {
     if (fate.result == null || !result.equals(fate.result)) {
-      throw new InvariantViolation(
-          "a duplicate command returns the same result", number + " returned a different result");
+      throw new InvariantViolation(SAME_RESULT, number + " returned a different result");
     }
     noticed.accept(What.REPEATED);
   }
