@@ -150,13 +150,13 @@ class SalvageTest {
 
   @Test
   void keepsTheKeysOfALostSnapshotAndNamesWhatWasInIt() throws IOException {
-    for (String name : FileDisk.at(directory.resolve("data")).list()) {
+    for (String name : FileDisk.at(directory.resolve("backup")).list()) {
       if (name.endsWith(".snap")) {
-        Files.delete(directory.resolve("data").resolve(name));
+        Files.delete(directory.resolve("backup").resolve(name));
       }
     }
-    damage("data", ".segment", "outdated");
-    Run run = salvage("data", "--force");
+    damage("backup", ".segment", "outdated");
+    Run run = salvage("backup", "--force");
     assertThat(run.code()).as(run.err()).isEqualTo(17);
     assertThat(run.out())
         .contains("2 keys possibly stale", "AUTHENTICATION IS DISABLED", "state machines, their");
@@ -168,12 +168,13 @@ class SalvageTest {
   @Test
   void printsTheCountsFirstAndSavesLongLists() throws IOException {
     try (EmbeddedMember former = cluster.directory(directory.resolve("data")).start(1)) {
-      for (int i = 0; i < 40; i++) {
-        former.map("names", String.class).put("later-" + i, "value");
+      for (int i = 0; i <= 41; i++) {
+        former.map("names", String.class).put("later-" + i, i == 0 ? "THIRD" : "value");
       }
+      former.backUp(directory.resolve("later"));
     }
-    damage("data", ".segment", "FIRST");
-    Run run = salvage("data", "--force");
+    damage("later", ".segment", "THIRD");
+    Run run = salvage("later", "--force");
     assertThat(run.code()).as(run.err()).isEqualTo(17);
     assertThat(run.out().lines().limit(3)).last().asString().contains("41 keys possibly stale");
     assertThat(run.out()).contains("and 31 more", "salvage-report.txt").doesNotContain("later-39");

@@ -65,7 +65,7 @@ public final class Snapshot {
   private static final Bytes MAGIC = Bytes.utf8("balsakv");
 
   /** The approximate size of a group, which is what a salvage loses with one damaged bit. */
-  private static final int GROUP_BYTES = 4096;
+  static final int GROUP_BYTES = 4096;
 
   /** Finds the tables of a snapshot. */
   interface Tables {

@@ -3,6 +3,7 @@ package dev.balsa.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.kv.table.Mark;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.auth.AuthSnapshot;
@@ -78,10 +79,10 @@ class MalformedSnapshotTest {
     expectRejected(
         made(out -> head(out, 5, 9, 1).varint(SnapshotInput.BYTES_MAX + 1L)),
         "has 67108881 for the length of a key, outside the range 0 to 67108880",
-        "at byte 30");
+        "at byte 64");
     expectRejected(
         made(out -> head(out, 5, 9, 1).varint(SnapshotInput.BYTES_MAX)),
-        "is truncated in a key, 67108875 bytes short");
+        "is truncated in a key, 67108876 bytes short");
     expectRejected(made(out -> head(out, 5, 9, 1).varint(-1)), "has -1 for the length of a key");
   }
 
@@ -116,6 +117,7 @@ class MalformedSnapshotTest {
           for (byte octet : HEAD) {
             out.octet(octet);
           }
+          mark(out);
           for (int i = 0; i < 10; i++) {
             out.octet(0xff);
           }
@@ -181,13 +183,18 @@ class MalformedSnapshotTest {
     for (byte octet : HEAD) {
       out.octet(octet);
     }
-    out.varint(appliedIndex);
+    mark(out).varint(appliedIndex);
     out.varint(revision);
     // No log time, leases, alarms, members, quotas, restore, users, tables, compaction or changes.
     out.varint(0).varint(0).bytes(Bytes.wrap(new byte[4]));
-    out.bytes(AuthSnapshot.encodeState(AuthState.EMPTY)).octet(0).varint(0).varint(0);
-    out.varint(pairs);
-    return out;
+    out.bytes(AuthSnapshot.encodeState(AuthState.EMPTY)).octet(0);
+    out.varint(pairs).varint(0).varint(0);
+    return pairs == 0 ? out : mark(out);
+  }
+
+  /** Writes a mark whose block is long enough for all that follows. */
+  private static ByteWriter mark(ByteWriter out) {
+    return out.raw(Mark.encode(0, Bytes.EMPTY, Bytes.wrap(new byte[100])));
   }
 
   private static ByteWriter pair(

@@ -132,10 +132,12 @@ class SnapshotTest {
     log.apply(Fixtures.put("a", "23"));
     String control = "0000" + "0400000000" + "0400010000";
     String history = "0003" + "020002" + "010002" + "010003" + "016101310202010000";
-    String pairs = "02" + "0161023233" + "0204020000" + "016200" + "0303010000";
+    String pairs = "0161023233" + "0204020000" + "016200" + "0303010000";
+    String head = "b54d524beb5243b1" + "08000000107352f2a6" + "0304" + control + "00" + "02";
+    String groupMark = "b54d524b326b7728" + "0b00000012ade977f6" + "000201";
     String hashAndChecksum = "(([89a-f].)*[0-7].){2}";
     assertThat(HexFormat.of().formatHex(written(log.store.view())))
-        .matches("62616c73616b7601" + "0304" + control + "00" + history + pairs + hashAndChecksum);
+        .matches("62616c73616b7601" + head + history + groupMark + pairs + hashAndChecksum);
   }
 
   @Test
@@ -197,7 +199,7 @@ class SnapshotTest {
                 bytes.write(array, offset, length);
               }
             });
-    int most = SnapshotOutput.BUFFER_BYTES + 200;
+    int most = SnapshotOutput.BUFFER_BYTES + Snapshot.GROUP_BYTES + 200;
     assertThat(pieces).filteredOn(length -> length > most).hasSize(1);
     assertThat(pieces).allMatch(length -> length < most + 1_000_000);
     Store restored = new Store();

@@ -2,6 +2,7 @@ package dev.balsa.kv.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.kv.table.Marks;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.CompactionRequest;
@@ -106,7 +107,8 @@ class WatchFromDiskTest {
 
   private void flipTables() {
     for (String name : member.tables.files.list().names()) {
-      member.tables.files.bytes(name)[0] ^= (byte) (name.startsWith("changes") ? 1 : 0);
+      byte[] table = member.tables.files.bytes(name);
+      table[Marks.positions(name, table).nextClearBit(0)] ^= (byte) (name.startsWith("changes") ? 1 : 0);
     }
   }
 

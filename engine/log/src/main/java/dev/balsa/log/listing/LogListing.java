@@ -1,5 +1,6 @@
 package dev.balsa.log.listing;
 
+import dev.balsa.log.segments.BatchFrame;
 import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.core.SnapshotMeta;
@@ -162,8 +163,9 @@ final class LogListing {
         chain = record.previous();
       }
       if (record.kind() == LogRecord.SEAL) {
-        consumer.accept(
-            new LogItem.SegmentEnd(name, position, SegmentHeader.fileName(record.index())));
+        showEnd(
+            name,
+            new SegmentScan.End.Sealed(record.offset() - BatchFrame.HEAD_BYTES, record.index()));
       } else if (show(name, record, file) != null) {
         consumer.accept(new LogItem.Gap(name, position));
       }

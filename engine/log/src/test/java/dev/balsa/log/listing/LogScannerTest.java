@@ -90,7 +90,10 @@ class LogScannerTest {
     List<LogItem> items = items(disk);
     assertThat(items).filteredOn(LogItem.Corruption.class::isInstance).hasSize(1);
     assertThat(items.getLast()).isEqualTo(whole.getLast());
-    assertThat(items).filteredOn(item -> !(item instanceof LogItem.Corruption)).isSubsetOf(whole);
+    assertThat(items).filteredOn(LogItem.Gap.class::isInstance).hasSize(1);
+    assertThat(items)
+        .filteredOn(item -> !(item instanceof LogItem.Corruption || item instanceof LogItem.Gap))
+        .isSubsetOf(whole);
     assertThat(LogScanner.of(disk).verify().isIntact()).isFalse();
   }
 
