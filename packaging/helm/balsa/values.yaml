@@ -109,7 +109,7 @@ backup:
 restore:
   # A claim that all members can mount.
   existingClaim: ""
-  # The path of the snapshot in that volume.
+  # The path in that volume of the snapshot, or of a directory from "balsa backup".
   file: ""
 
 monitoring:

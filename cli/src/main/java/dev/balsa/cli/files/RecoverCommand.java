@@ -10,6 +10,7 @@ import dev.balsa.internal.backup.QuorumRecovery;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.log.directory.DirectoryLayout;
 import dev.balsa.log.directory.DirectorySummary;
+import dev.balsa.log.directory.FencedDirectory;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.ExitCode;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Spec;
       "Creates a new cluster from a surviving member after quorum is permanently lost.",
       "Without --as, only inspects the survivor's data. With --as, asks for "
           + "confirmation and makes the survivor the only member of a new cluster with the "
-          + "same data. The member must be stopped.",
+          + "same data. The member must be stopped. Its directory may be fenced, or a copy from a disk snapshot.",
       "If a majority can be restarted, do that instead, because it loses no data.",
       "Recover only one survivor. Recovering two creates two separate clusters that "
           + "reject each other."
@@ -189,6 +190,7 @@ public final class RecoverCommand implements Callable<Integer> {
         .number("snapshotIndex", snapshotIndex(data))
         .number("term", data.hardState().term())
         .text("lastWrite", data.lastWrite().toString())
+        .bool("fenced", data.fence() != null)
         .array("voters", data.members().electorate().stream().map(String::valueOf).toList())
         .array("responding", listening.stream().map(String::valueOf).toList())
         .end();
@@ -200,6 +202,7 @@ public final class RecoverCommand implements Callable<Integer> {
 
   private String text(DirectorySummary data, List<Long> listening) {
     Configuration members = data.members();
+    FencedDirectory fence = data.fence();
     int voters = members.voters().size();
     int majority = members.majority();
     String lastWrite = data.lastWrite().truncatedTo(ChronoUnit.SECONDS).toString();
@@ -213,6 +216,7 @@ public final class RecoverCommand implements Callable<Integer> {
         "  last written             " + lastWrite + " (file modification time)",
         "  latest snapshot          "
             + (data.snapshot() == null ? "none" : "after entry " + snapshotIndex(data)),
+        "  state of the directory   " + (fence == null ? "not fenced" : fence.reason()),
         "",
         "May be lost: every write acknowledged after "
             + lastWrite
@@ -226,7 +230,7 @@ public final class RecoverCommand implements Callable<Integer> {
             + (voters - majority + 1)
             + " of the "
             + voters
-            + ".",
+            + ", not counting directories that are fenced or were restored from copies.",
         "May appear: writes that were never acknowledged to their clients.");
   }
 

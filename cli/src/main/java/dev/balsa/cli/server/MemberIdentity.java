@@ -10,6 +10,7 @@ import dev.balsa.internal.member.MemberAssembly;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.DirectorySummary;
+import dev.balsa.log.directory.FencedDirectory;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.directory.StoredMember;
 import dev.balsa.net.Security;
@@ -74,6 +75,11 @@ record MemberIdentity(
           survivor.cluster(flags, security).settings(FlagSettings.member(flags)),
           number,
           /* force= */ false);
+      FencedDirectory fence = data.fence();
+      if (fence != null) {
+        ServerLog.warn(
+            "the new cluster may lack acknowledged writes, because its data was " + fence.reason());
+      }
       ServerLog.warn(
           Flag.FORCE_NEW_CLUSTER
               + " made this member the only member of the cluster; remove the flag "

@@ -27,8 +27,8 @@ public final class BalsaStartException extends BalsaException {
     /** The data directory was deleted, renamed or unmounted while the member was running. */
     DIRECTORY_MISSING,
     /**
-     * The data directory may never be used again, because it lacks data that the member had
-     * acknowledged, or the member was replaced.
+     * The data directory may never be used in its cluster again, because it lacks data that the
+     * member had acknowledged, or the member was replaced.
      */
     FENCED,
     /** The data directory is corrupt. */

@@ -81,18 +81,29 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
       Path directory, long clusterId, long memberId, Bootstrap bootstrap, int highestLevel)
       throws DataDirectoryException {
     return open(
-        directory, clusterId, memberId, bootstrap, highestLevel, new SecureRandom()::nextLong);
+        directory,
+        clusterId,
+        memberId,
+        bootstrap,
+        highestLevel,
+        /* acceptsFenced= */ false,
+        new SecureRandom()::nextLong);
   }
 
   /**
-   * Like {@link #open(Path, long, long, Bootstrap, int)}, but with the given source of random IDs.
+   * Like {@link #open(Path, long, long, Bootstrap, int)}, but also opens a fenced directory, and
+   * takes the source of random IDs.
+   *
+   * @param acceptsFenced whether to open a fenced directory. The caller must then call {@link
+   *     #recover} before the member runs
    */
-  static DataDirectory open(
+  public static DataDirectory open(
       Path directory,
       long clusterId,
       long memberId,
       Bootstrap bootstrap,
       int highestLevel,
+      boolean acceptsFenced,
       LongSupplier random)
       throws DataDirectoryException {
     try {
@@ -113,6 +124,7 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
                 succeeds ? MemberId.successor(memberId, random) : memberId,
                 succeeds ? Bootstrap.JOINING.withAliases(bootstrap.aliases()) : bootstrap,
                 highestLevel,
+                acceptsFenced,
                 random);
         opened = true;
         return new DataDirectory(real, lock, disk, identity, highestLevel);
@@ -231,7 +243,7 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
   }
 
   /**
-   * Fences this directory, so that it can never be opened again. Thread-safe.
+   * Fences this directory, so that its member never runs in this cluster again. Thread-safe.
    *
    * @throws IOException if an I/O error occurs
    */
@@ -240,7 +252,8 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
   }
 
   /**
-   * Moves this member to a new cluster that no other member belongs to. Thread-safe.
+   * Moves this member to a new cluster that no other member belongs to, and lifts a fence.
+   * Thread-safe.
    *
    * @param voters the initial voters; if this member is the only one, the {@link Bootstrap#id} is
    *     generated at the next start

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param hardState the term and vote
  * @param snapshot the latest snapshot, or null if there is none
  * @param lastWrite the modification time of the latest segment
+ * @param fence why the directory is fenced, or null if it is not
  */
 public record DirectorySummary(
     Identity identity,
@@ -43,19 +44,20 @@ public record DirectorySummary(
     long lastTerm,
     HardState hardState,
     @Nullable SnapshotMeta snapshot,
-    Instant lastWrite) {
+    Instant lastWrite,
+    @Nullable FencedDirectory fence) {
   /** Makes a defensive copy of the list. */
   public DirectorySummary {
     startedWith = List.copyOf(startedWith);
   }
 
   /**
-   * Reads a data directory.
+   * Reads a data directory, which may be fenced.
    *
    * @param memberId the member number
    * @param highestLevel the highest cluster level that the build supports
-   * @throws DataDirectoryException if the directory contains no member data, or for the same
-   *     reasons as {@link DataDirectory#open}
+   * @throws DataDirectoryException if the directory contains no member data, or for the other
+   *     reasons of {@link DataDirectory#open}
    * @throws CorruptLogException if the log or a state file is corrupt
    * @throws IOException if a file cannot be read
    */
@@ -120,7 +122,8 @@ public record DirectorySummary(
         log.last.term(),
         log.hardState,
         log.snapshot,
-        lastWrite);
+        lastWrite,
+        slot.fencedDirectory());
   }
 
   /**

@@ -2,7 +2,8 @@ package dev.balsa.log.directory;
 
 /**
  * Records that a peer detected data loss in this data directory. Votes or entries may be missing,
- * so the member must never use the directory again.
+ * so the member must never use the directory in its cluster again. It can still start a new
+ * cluster.
  *
  * @param by the ID of the peer
  */
@@ -40,13 +41,19 @@ public record FencedDirectory(Cause cause, long by) {
     }
   }
 
-  /** Returns a description for operators, to be appended to the name of the data directory. */
+  /** Returns who fenced the directory and why, such as "fenced by member 1: it is a ...". */
+  public String reason() {
+    return "fenced by member " + by + ": " + cause.text;
+  }
+
+  /** Returns the reason and the remedies, to be appended to the name of the data directory. */
   public String text() {
-    return "was permanently fenced by member "
-        + by
-        + ": "
-        + cause.text
-        + ", so votes or entries may be lost. Move it aside and rejoin as a new member; "
-        + "another process that runs as this member can continue.";
+    return "was permanently "
+        + reason()
+        + ", so votes or entries may be lost. If the cluster has a majority without this "
+        + "directory, move it aside and rejoin as a new member; another process that runs as "
+        + "this member can continue. If not, as when all disks were restored from copies, stop "
+        + "all members and create a new cluster from one directory, which may be this one: see "
+        + "'balsa recover --help' and --force-new-cluster.";
   }
 }

@@ -52,6 +52,7 @@ final class IdentityFile {
    * @param directory used only in error messages
    * @param bootstrap stored if the directory is new
    * @param highestLevel the highest cluster level that the build supports
+   * @param acceptsFenced whether to open a fenced directory, which stays fenced
    * @param random the source of the directory ID and the incarnation ID
    */
   static IdentityFile open(
@@ -61,6 +62,7 @@ final class IdentityFile {
       long memberId,
       Bootstrap bootstrap,
       int highestLevel,
+      boolean acceptsFenced,
       LongSupplier random)
       throws IOException {
     List<String> names = disk.list();
@@ -92,7 +94,7 @@ final class IdentityFile {
       file.start(false, false, random);
       return file;
     }
-    rejectUnlessUsable(directory, newest, clusterId, memberId, segment);
+    rejectUnlessUsable(directory, newest, clusterId, memberId, acceptsFenced, segment);
     IdentityFile file = new IdentityFile(disk, newest.equals(a) ? 0 : 1, newest);
     file.renewCurrentSlot();
     file.start(a != null && b != null, segment != null, random);
@@ -118,14 +120,21 @@ final class IdentityFile {
   }
 
   /**
-   * Like {@link #peek(Disk, Path, int)}, but also rejects a directory that this member cannot use.
+   * Like {@link #peek(Disk, Path, int)}, but also rejects a directory that this member cannot use
+   * even for a recovery.
    */
   static @Nullable IdentitySlot peek(
       Disk disk, Path directory, long clusterId, long memberId, int highestLevel)
       throws IOException {
     IdentitySlot newest = peek(disk, directory, highestLevel);
     if (newest != null) {
-      rejectUnlessUsable(directory, newest, clusterId, memberId, anySegment(disk.list()));
+      rejectUnlessUsable(
+          directory,
+          newest,
+          clusterId,
+          memberId,
+          /* acceptsFenced= */ true,
+          anySegment(disk.list()));
     }
     return newest;
   }
@@ -226,10 +235,13 @@ final class IdentityFile {
   }
 
   synchronized void fence(FencedDirectory fencedDirectory) throws IOException {
-    writeBoth(newest.with(fencedDirectory));
+    writeBoth(newest.withFence(fencedDirectory));
   }
 
-  /** Moves this member to a new cluster that no other member belongs to. */
+  /**
+   * Moves this member to a new cluster that no other member belongs to. The same write lifts a
+   * fence, so that no crash leaves a fenced member able to start in its former cluster.
+   */
   synchronized void recover(long clusterId, List<Long> voters, LongSupplier random)
       throws IOException {
     Identity last = newest.identity();
@@ -239,6 +251,7 @@ final class IdentityFile {
         newest
             .with(in(last, clusterId, bootstrap.id()))
             .withInitialVoters(voters)
+            .withFence(null)
             .withStartedWith(List.of())
             .withPeers(List.of()));
   }
@@ -334,7 +347,12 @@ final class IdentityFile {
   }
 
   private static void rejectUnlessUsable(
-      Path directory, IdentitySlot slot, long clusterId, long memberId, @Nullable String segment)
+      Path directory,
+      IdentitySlot slot,
+      long clusterId,
+      long memberId,
+      boolean acceptsFenced,
+      @Nullable String segment)
       throws DataDirectoryException {
     Identity found = slot.identity();
     if (found.clusterId() != clusterId) {
@@ -346,7 +364,7 @@ final class IdentityFile {
           directory, new Problem.WrongMember(memberId, found.memberId()));
     }
     FencedDirectory fencedDirectory = slot.fencedDirectory();
-    if (fencedDirectory != null) {
+    if (fencedDirectory != null && !acceptsFenced) {
       throw new DataDirectoryException(directory, new Problem.Fenced(fencedDirectory));
     }
     if (slot.logCreated() && segment == null) {

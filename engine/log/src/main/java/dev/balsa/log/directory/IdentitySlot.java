@@ -111,7 +111,7 @@ record IdentitySlot(
         aliases);
   }
 
-  IdentitySlot with(FencedDirectory newFencing) {
+  IdentitySlot withFence(@Nullable FencedDirectory newFencing) {
     return new IdentitySlot(
         level,
         generation,

@@ -158,7 +158,8 @@ class DataDirectoryTest {
   void rejectsLogOfAnotherDirectory() throws IOException {
     Path other = temporary.resolve("other");
     try (DataDirectory data =
-        DataDirectory.open(other, CLUSTER, MEMBER, BOOTSTRAP, ClusterLevel.LATEST, () -> 43)) {
+        DataDirectory.open(
+            other, CLUSTER, MEMBER, BOOTSTRAP, ClusterLevel.LATEST, false, () -> 43)) {
       data.openLog(Workload.SETTINGS).close();
     }
     Path ours = temporary.resolve("ours");
@@ -219,7 +220,8 @@ class DataDirectoryTest {
   }
 
   private static DataDirectory open(Path directory) throws DataDirectoryException {
-    return DataDirectory.open(directory, CLUSTER, MEMBER, BOOTSTRAP, ClusterLevel.LATEST, () -> 42);
+    return DataDirectory.open(
+        directory, CLUSTER, MEMBER, BOOTSTRAP, ClusterLevel.LATEST, false, () -> 42);
   }
 
   private static DataDirectoryException rejection(Path directory) {

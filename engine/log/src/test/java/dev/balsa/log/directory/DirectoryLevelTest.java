@@ -166,6 +166,6 @@ class DirectoryLevelTest {
   }
 
   private IdentityFile open(MemoryDisk disk, int highestLevel) throws IOException {
-    return IdentityFile.open(disk, path, 1, 1, BOOTSTRAP, highestLevel, () -> 3);
+    return IdentityFile.open(disk, path, 1, 1, BOOTSTRAP, highestLevel, false, () -> 3);
   }
 }

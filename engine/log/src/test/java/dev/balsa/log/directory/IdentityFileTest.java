@@ -198,7 +198,8 @@ class IdentityFileTest {
     Identity last = null;
     for (int start = 1; start <= 40; start++) {
       Identity now =
-          IdentityFile.open(disk, NOWHERE, 1, 2, BOOTSTRAP, ClusterLevel.LATEST, () -> next[0] += 2)
+          IdentityFile.open(
+                  disk, NOWHERE, 1, 2, BOOTSTRAP, ClusterLevel.LATEST, false, () -> next[0] += 2)
               .identity();
       assertThat(now.incarnations())
           .hasSize(Math.min(start, Identity.INCARNATIONS_MAX))
@@ -251,7 +252,7 @@ class IdentityFileTest {
         after.bytes(slot)[20] ^= 1;
       }
       IdentityFile file =
-          IdentityFile.open(after, NOWHERE, 1, 2, other, ClusterLevel.LATEST, () -> 3);
+          IdentityFile.open(after, NOWHERE, 1, 2, other, ClusterLevel.LATEST, false, () -> 3);
       assertThat(file.bootstrap()).isEqualTo(BOOTSTRAP).isNotEqualTo(other);
       assertThat(file.identity().bootstrapId()).isEqualTo(BOOTSTRAP.id());
     }
@@ -261,7 +262,8 @@ class IdentityFileTest {
   void joiningClusterIsPermanent() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     IdentityFile file =
-        IdentityFile.open(disk, NOWHERE, 1, 2, Bootstrap.JOINING, ClusterLevel.LATEST, () -> 3);
+        IdentityFile.open(
+            disk, NOWHERE, 1, 2, Bootstrap.JOINING, ClusterLevel.LATEST, false, () -> 3);
     assertThat(file.bootstrap()).isEqualTo(Bootstrap.JOINING);
     file.joined(7);
     file.joined(7);
@@ -284,7 +286,8 @@ class IdentityFileTest {
       file.recover(9, List.of(2L), new Random(seed)::nextLong);
       assertThat(file.knownPeers()).isEmpty();
       Bootstrap now =
-          IdentityFile.open(copy, NOWHERE, 9, 2, Bootstrap.JOINING, ClusterLevel.LATEST, () -> 3)
+          IdentityFile.open(
+                  copy, NOWHERE, 9, 2, Bootstrap.JOINING, ClusterLevel.LATEST, false, () -> 3)
               .bootstrap();
       assertThat(now.voters()).containsExactly(2L);
       assertThat(ids.add(now.id())).isTrue();
@@ -363,6 +366,6 @@ class IdentityFileTest {
   }
 
   private static IdentityFile open(MemoryDisk disk) throws IOException {
-    return IdentityFile.open(disk, NOWHERE, 1, 2, BOOTSTRAP, ClusterLevel.LATEST, () -> 3);
+    return IdentityFile.open(disk, NOWHERE, 1, 2, BOOTSTRAP, ClusterLevel.LATEST, false, () -> 3);
   }
 }

@@ -87,7 +87,8 @@ public final class NewCluster {
 
   /**
    * The data directory of a stopped member, which becomes the only voter. It keeps all its entries,
-   * including those that were never acknowledged.
+   * including those that were never acknowledged. The directory may be fenced, because a fence
+   * protects only the former cluster.
    *
    * @param formerName the name of the cluster that the directory belongs to
    * @param data the contents of the directory
@@ -96,10 +97,11 @@ public final class NewCluster {
     /**
      * Checks that there is something to recover.
      *
-     * @throws IllegalArgumentException if the member is still waiting to join its cluster
+     * @throws IllegalArgumentException if the member is still waiting to join its cluster, or its
+     *     log is empty, as it is if the member was started on a wiped disk
      */
     public Survivor {
-      if (data.members().isNone()) {
+      if (data.members().isNone() || data.lastIndex() == 0) {
         throw new IllegalArgumentException(
             "member "
                 + MemberId.number(data.identity().memberId())
@@ -263,7 +265,8 @@ public final class NewCluster {
    */
   private static void recover(MemberConfig former, NewMember target) throws IOException {
     String address = former.member(target.member()).address();
-    try (DataDirectory directory = MemberAssembly.openDirectory(former, target.member());
+    try (DataDirectory directory =
+            MemberAssembly.openDirectory(former, target.member(), /* acceptsFenced= */ true);
         SegmentedLog log = MemberAssembly.openLog(directory, former)) {
       long self = directory.identity().memberId();
       long term = log.recovered().hardState().term() + 1;

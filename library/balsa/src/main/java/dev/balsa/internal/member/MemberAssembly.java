@@ -213,6 +213,12 @@ public record MemberAssembly(
   }
 
   public static DataDirectory openDirectory(MemberConfig cluster, long member) {
+    return openDirectory(cluster, member, /* acceptsFenced= */ false);
+  }
+
+  /** Like {@link #openDirectory(MemberConfig, long)}, but can open a fenced one for a recovery. */
+  public static DataDirectory openDirectory(
+      MemberConfig cluster, long member, boolean acceptsFenced) {
     Path path = cluster.directory();
     if (path == null) {
       throw new IllegalArgumentException(
@@ -224,7 +230,9 @@ public record MemberAssembly(
           cluster.clusterId(),
           member,
           cluster.bootstrap().withAliases(cluster.part().aliases()),
-          cluster.part().build().highestLevel());
+          cluster.part().build().highestLevel(),
+          acceptsFenced,
+          new SecureRandom()::nextLong);
     } catch (DataDirectoryException e) {
       throw startFailure(e);
     }

@@ -16,6 +16,8 @@ import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.DirectorySummary;
+import dev.balsa.log.directory.FencedDirectory;
+import dev.balsa.log.directory.FencedDirectory.Cause;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Ports;
@@ -35,6 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class QuorumRecoveryTest {
   private static final MemberSettings SETTINGS =
@@ -95,6 +99,65 @@ class QuorumRecoveryTest {
             return Result.IN_USE;
           }
         });
+  }
+
+  private static void fence(Path root, Cause cause) throws IOException {
+    try (DataDirectory data = MemberAssembly.openDirectory(cluster(root, "former", "a:1"), 1)) {
+      data.fence(new FencedDirectory(cause, 2));
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Cause.class)
+  void fencedDirectoryIsASourceForEveryRecovery(Cause cause, @TempDir Path root)
+      throws IOException {
+    fill(root);
+    fence(root, cause);
+    assertThat(survivor(root).data().fence()).isEqualTo(new FencedDirectory(cause, 2));
+    assertThat(Backups.create(root.resolve("data"), root.resolve("backup")).lastIndex()).isOne();
+    Backups.restore(root.resolve("backup"), cluster(root.resolve("restored"), "new", "a:1"), 1);
+    recover(root);
+    for (Path each : List.of(root, root.resolve("restored"))) {
+      MemberConfig next = cluster(each, "new", "a:1");
+      try (DataDirectory data = MemberAssembly.openDirectory(next, 1);
+          SegmentedLog log = MemberAssembly.openLog(data, next)) {
+        assertThat(log.read(1, 1)).containsExactly(WRITE);
+      }
+    }
+  }
+
+  /** Keeps the name, as --force-new-cluster does, so only the bootstrap ID separates the two. */
+  @Test
+  @FaultsTest
+  void interruptedRecoveryNeverLiftsTheFenceInTheFormerCluster() throws IOException {
+    CrashPoints.check(
+        root -> {
+          fill(root);
+          fence(root, Cause.OLD_COPY);
+        },
+        root ->
+            NewCluster.createMember(
+                survivor(root), cluster(root, "former", "a:1"), 1, /* force= */ true),
+        root -> {
+          DirectorySummary data = survivor(root).data();
+          long former = cluster(root, "former", "a:1", "b:1", "c:1").bootstrap().id();
+          assertThat(data.fence() != null).isEqualTo(data.identity().bootstrapId() == former);
+          return data.members().voters().size() > 1 ? Result.ABSENT : Result.IN_USE;
+        });
+  }
+
+  /** A member that starts on a wiped disk knows the initial voters, and may not be fenced yet. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void wipedMemberIsNoSurvivor(boolean isFenced, @TempDir Path root) throws IOException {
+    MemberConfig former = cluster(root, "former", "a:1", "b:1", "c:1");
+    try (DataDirectory data = MemberAssembly.openDirectory(former, 1)) {
+      MemberAssembly.openLog(data, former).close();
+    }
+    if (isFenced) {
+      fence(root, Cause.DIRECTORY_CHANGED);
+    }
+    assertThatThrownBy(() -> survivor(root)).hasMessageContaining("so it has no data");
   }
 
   @Test

@@ -131,6 +131,7 @@ final class DirectoryTarget implements FuzzTarget {
   }
 
   private static DataDirectory open(Path root) throws DataDirectoryException {
-    return DataDirectory.open(root.resolve("data"), 1, 1, BOOTSTRAP, ClusterLevel.LATEST, () -> 7);
+    return DataDirectory.open(
+        root.resolve("data"), 1, 1, BOOTSTRAP, ClusterLevel.LATEST, false, () -> 7);
   }
 }
