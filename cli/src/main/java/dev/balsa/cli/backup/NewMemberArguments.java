@@ -107,11 +107,7 @@ final class NewMemberArguments {
     try {
       NewCluster.createMember(source, cluster(), number(), force);
     } catch (FormerClusterRunningException e) {
-      throw new IOException(
-          e.getMessage()
-              + ". Add --force to run a copy alongside it, or if those members have already been"
-              + " restored and use peer TLS, which hides that from this command",
-          e);
+      throw new IOException(e.getMessage() + ". Add --force to run a copy alongside it", e);
     }
   }
 

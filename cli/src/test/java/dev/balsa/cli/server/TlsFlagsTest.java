@@ -4,6 +4,7 @@ import static dev.balsa.cli.server.EtcdFixture.initialCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.cli.Run;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.net.tls.TlsFiles;
@@ -112,6 +113,10 @@ class TlsFlagsTest {
   private void startWithPeerTls(String... more) throws Exception {
     authority.write(directory.resolve("ca.crt"));
     issue(authority, "server", "127.0.0.1");
+    restartWithPeerTls(more);
+  }
+
+  private void restartWithPeerTls(String... more) throws Exception {
     a.peerScheme = "https";
     a.start(
         Stream.concat(
@@ -245,6 +250,38 @@ class TlsFlagsTest {
         "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n".formatted("EC PRIVATE KEY", bare));
     startWithPeerTls();
     assertThat(admits("bare")).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--tls-min-version=TLS1.3", "--tls-max-version=TLS1.2"})
+  void restoreTellsRestoredMembersFromFormerOnes(String version) throws Exception {
+    Path backup = directory.resolve("backup");
+    startWithPeerTls(version);
+    a.ready();
+    a.put("k", "saved");
+    assertThat(Run.of("backup", backup.toString(), "--data-dir=" + a.directory).code()).isZero();
+    b.peerScheme = "https";
+    String members = initialCluster(a, b);
+    assertThat(restore(backup, b, members).err()).contains("still has a majority");
+
+    a.close();
+    a.directory = directory.resolve("restored");
+    assertThat(restore(backup, a, members).code()).isZero();
+    restartWithPeerTls(version, members);
+    assertThat(restore(backup, b, members, "--cluster=other").err())
+        .contains("still has a majority");
+    Run last = restore(backup, b, members);
+    assertThat(last.code()).as(last.err()).isZero();
+  }
+
+  private static Run restore(Path backup, EtcdFixture member, String... more) {
+    Stream<String> line =
+        Stream.of(
+            "restore",
+            backup.toString(),
+            "--name=" + member.name,
+            "--data-dir=" + member.directory);
+    return Run.of(Stream.concat(line, Stream.of(more)).toArray(String[]::new));
   }
 
   @Test

@@ -85,7 +85,12 @@ public record Bootstrap(long id, List<Long> voters, List<Long> aliases) {
 
   /** Returns whether two IDs, formed or not, denote the same data and the same initial voters. */
   public static boolean haveSameOrigin(long id, long other) {
-    return (id & ORIGIN_BITS) == (other & ORIGIN_BITS);
+    return origin(id) == origin(other);
+  }
+
+  /** Returns the part of an ID that {@link #haveSameOrigin} compares. */
+  public static long origin(long id) {
+    return id & ORIGIN_BITS;
   }
 
   private static long hash(long clusterId, List<Long> voters, List<Long> origin) {

@@ -4,6 +4,7 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.NetLimits;
 import dev.balsa.net.tls.Certificates;
+import dev.balsa.net.tls.CurrentCertificates;
 import dev.balsa.net.tls.SourceCheck;
 import dev.balsa.net.wire.RejectionFrame;
 import dev.balsa.net.wire.WireFormatException;
@@ -13,6 +14,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -106,12 +108,22 @@ final class Acceptor {
             if (channel.isActive() && !connection.isClosing()) {
               channel
                   .pipeline()
-                  .addFirst(
-                      net.isTlsOptional() ? new TlsDetector(current) : current.newServerHandler());
+                  .addFirst(net.isTlsOptional() ? new TlsDetector(current) : tlsHandler(current));
               channel.config().setAutoRead(true);
             }
           }));
     }
+  }
+
+  /** Returns a handler that also answers {@link PeerCalls#hasOrigin}. */
+  private SslHandler tlsHandler(CurrentCertificates certificates) {
+    SslHandler handler = certificates.newServerHandler();
+    String origin = PeerCalls.originProtocol(net.bootstrapId());
+    handler
+        .engine()
+        .setHandshakeApplicationProtocolSelector(
+            (engine, offered) -> offered.contains(origin) ? origin : "");
+    return handler;
   }
 
   /** Holds back a connection's first frame while a separate thread looks up its names. */

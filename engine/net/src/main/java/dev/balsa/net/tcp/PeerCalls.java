@@ -2,6 +2,7 @@ package dev.balsa.net.tcp;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.log.UnsupportedFormatException;
+import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsSockets;
 import dev.balsa.net.wire.CallFrame;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
 import javax.net.ssl.SSLHandshakeException;
@@ -105,6 +107,45 @@ public record PeerCalls(Security security, long caller, Build build) {
       return call.decodeReply(reply.body());
     } catch (WireFormatException malformed) {
       throw new IOException(malformed.getMessage(), malformed);
+    }
+  }
+
+  /**
+   * Returns whether the process at an address is a member whose bootstrap ID has {@linkplain
+   * Bootstrap#haveSameOrigin the same origin} as the given one. This needs no certificate, so the
+   * answer can guard against an operator's error, but not against an attacker.
+   *
+   * @param timeoutMillis the timeout for connecting and for each read
+   * @return false also if there is no answer
+   */
+  public boolean hasOrigin(String host, int port, long bootstrapId, int timeoutMillis) {
+    try {
+      Bytes reply = call(host, port, BOOTSTRAP_ID, timeoutMillis);
+      return reply.length() == Long.BYTES
+          && Bootstrap.haveSameOrigin(bootstrapId, ByteBuffer.wrap(reply.toArray()).getLong());
+    } catch (IOException mayRequireCertificate) {
+      return selects(host, port, originProtocol(bootstrapId), timeoutMillis);
+    }
+  }
+
+  /**
+   * Returns the application protocol (ALPN) that a member selects if a TLS client offers it. That
+   * happens before the member asks for a certificate, and only confirms what the client knew.
+   */
+  static String originProtocol(long bootstrapId) {
+    return "balsa-origin-%016x".formatted(Bootstrap.origin(bootstrapId));
+  }
+
+  private static boolean selects(String host, int port, String protocol, int timeoutMillis) {
+    try (SSLSocket socket = TlsSockets.offering(protocol)) {
+      try {
+        connect(socket, host, port, timeoutMillis);
+      } catch (ConnectException expected) {
+        // The handshake ends at the member's certificate, which follows its selection.
+      }
+      return protocol.equals(socket.getApplicationProtocol());
+    } catch (IOException noSocket) {
+      return false;
     }
   }
 

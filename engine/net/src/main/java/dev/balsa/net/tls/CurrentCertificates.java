@@ -138,7 +138,8 @@ public final class CurrentCertificates {
     return parameters;
   }
 
-  private record RejectAll(String reason) implements X509TrustManager {
+  /** Rejects every certificate with the given reason. */
+  record RejectAll(String reason) implements X509TrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType)
         throws CertificateException {

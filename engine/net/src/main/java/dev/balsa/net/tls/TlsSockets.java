@@ -11,6 +11,7 @@ import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
@@ -80,6 +81,25 @@ public final class TlsSockets {
     KeyManagerFactory factory = KeyManagerFactory.getInstance("SunX509");
     factory.init(own, none);
     return factory.getKeyManagers()[0];
+  }
+
+  /**
+   * Returns an unconnected socket that offers an application protocol (ALPN), and has and trusts no
+   * certificate. Its handshake fails, but only after the server has selected a protocol or none.
+   */
+  public static SSLSocket offering(String protocol) throws IOException {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      TrustManager trust = new CurrentCertificates.RejectAll("no certificate is trusted");
+      context.init(new KeyManager[0], new TrustManager[] {trust}, null);
+      SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket();
+      SSLParameters parameters = socket.getSSLParameters();
+      parameters.setApplicationProtocols(new String[] {protocol});
+      socket.setSSLParameters(parameters);
+      return socket;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("TLS is not available", e);
+    }
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.net.NetEvent.Direction;
 import dev.balsa.net.NetLimits;
 import dev.balsa.net.NetSettings;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
@@ -114,6 +116,28 @@ class TlsPeersTest {
           calls.call(
               to.getHostString(), to.getPort(), PeerCalls.BOOTSTRAP_ID, Members.MINUTE_MILLIS);
       assertThat(id.length()).isEqualTo(Long.BYTES);
+    }
+  }
+
+  @Test
+  void callerWithoutCertificateCanOnlyConfirmTheOrigin() throws IOException {
+    try (Node _ = one(ca.member(1))) {
+      String host = members.address(1).getHostString();
+      int port = members.address(1).getPort();
+      int millis = Members.MINUTE_MILLIS;
+      Bytes reply =
+          new PeerCalls(new Security.Tls(ca.member(2)), 2)
+              .call(host, port, PeerCalls.BOOTSTRAP_ID, millis);
+      long id = ByteBuffer.wrap(reply.toArray()).getLong();
+      PeerCalls stranger = new PeerCalls(new Security.LoopbackOnly(), 0);
+      for (int bit = 0; bit < Long.SIZE; bit += 9) {
+        long other = id ^ (1L << bit);
+        assertThat(stranger.hasOrigin(host, port, other, millis))
+            .as("bit %s", bit)
+            .isEqualTo(Bootstrap.haveSameOrigin(id, other));
+      }
+      assertThatThrownBy(() -> stranger.call(host, port, PeerCalls.BOOTSTRAP_ID, millis))
+          .isInstanceOf(IOException.class);
     }
   }
 

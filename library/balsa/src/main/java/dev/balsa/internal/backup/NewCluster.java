@@ -19,7 +19,6 @@ import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.backup.ImportDirectory;
 import dev.balsa.log.backup.LogBackup;
 import dev.balsa.log.backup.NewMember;
-import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.MemberId;
@@ -29,7 +28,6 @@ import dev.balsa.node.driver.SnapshotContent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -236,15 +234,8 @@ public final class NewCluster {
 
   private static boolean hasOrigin(String address, long unformedId, MemberConfig cluster) {
     Member member = Member.of(1, address);
-    try {
-      Bytes reply =
-          new PeerCalls(cluster.network().security(), 0, cluster.part().build())
-              .call(member.host(), member.port(), PeerCalls.BOOTSTRAP_ID, 5 * PROBE_MILLIS);
-      return reply.length() == Long.BYTES
-          && Bootstrap.haveSameOrigin(unformedId, ByteBuffer.wrap(reply.toArray()).getLong());
-    } catch (IOException unknown) {
-      return false;
-    }
+    return new PeerCalls(cluster.network().security(), 0, cluster.part().build())
+        .hasOrigin(member.host(), member.port(), unformedId, 5 * PROBE_MILLIS);
   }
 
   /** Returns the level of a survivor, whose uncommitted entries are about to be committed. */
