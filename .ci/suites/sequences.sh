@@ -11,5 +11,5 @@ prepare() {
 run() {
   local count=${SEQUENCES:-10}
   # The test runs the balsa command of the same checkout as the server, bin/balsa-etcd.
-  run_matrix sequences -from "${SEQUENCES_FROM:-1}" -count "$count" -balsa "$(dirname "$server")/../balsa" -test.timeout "$((10 * count))m"
+  run_matrix sequences -from "${SEQUENCES_FROM:-1}" -count "$count" -balsa "$(dirname "$server")/../balsa" -test.timeout "$((10 + 10 * count))m"
 }

@@ -26,9 +26,10 @@ var (
 )
 
 const (
-	roundCount   = 3
-	exitFenced   = 11
-	exitDataLost = 17
+	roundCount      = 3
+	recommendedBump = 1_000_000_000
+	exitFenced      = 11
+	exitDataLost    = 17
 )
 
 type kind int
@@ -84,33 +85,56 @@ type sequence struct {
 	machines []*member.Member
 	members  []*member.Member // the machines of the current cluster
 	rounds   []*round         // those that have not ended
+	bumps    []int64          // the amounts that a restore draws from; 0 stands for no option
 	steps    []string
+}
+
+func newSequence(t *testing.T, seed uint64, bumps ...int64) *sequence {
+	return &sequence{clients: &clients{t: t, model: model{pairs: map[string]pair{}}}, random: rand.New(rand.NewPCG(seed, 0)), bumps: bumps}
 }
 
 func TestSequences(t *testing.T) {
 	for seed := *from; seed < *from+*count; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			s := &sequence{clients: &clients{t: t, model: model{pairs: map[string]pair{}}}, random: rand.New(rand.NewPCG(seed, 0))}
-			result := "failed"
-			defer func() { fmt.Printf("RESULT %s sequence %d: %s\n", result, seed, strings.Join(s.steps, ", ")) }()
+			s := newSequence(t, seed, 0, 0, 1000, recommendedBump)
 			s.plan(seed)
-			s.begin()
-			for now := range roundCount {
-				s.work()
-				for _, each := range s.rounds {
-					if each.savedIn == now && each.from != current {
-						each.source = s.save(each.from)
-					}
-				}
-				s.work()
-				ending := s.rounds[0]
-				s.rounds = s.rounds[1:]
-				ending.run(s, ending.source)
-				s.check()
-			}
-			result = "passed"
+			s.runRounds()
 		})
 	}
+}
+
+// TestRecommendedBump restores with etcd's recommended options after a forced cluster. The third round puts the cluster ahead of
+// the clock, and the fourth goes back to the oldest data. Ten drawn sequences seldom include either.
+func TestRecommendedBump(t *testing.T) {
+	s := newSequence(t, 1, recommendedBump)
+	etcdutl := recovery{snapshot, false, restoreWith("etcdutl snapshot restore")}
+	s.rounds = []*round{
+		{recovery: recovery{current, false, (*sequence).forceNewCluster}},
+		{recovery: etcdutl, savedIn: 0},
+		{recovery: etcdutl, savedIn: 2},
+		{recovery: etcdutl, savedIn: 0},
+	}
+	s.runRounds()
+}
+
+func (s *sequence) runRounds() {
+	result := "failed"
+	defer func() { fmt.Printf("RESULT %s %s: %s\n", result, s.t.Name(), strings.Join(s.steps, ", ")) }()
+	s.begin()
+	for now := range len(s.rounds) {
+		s.work()
+		for _, each := range s.rounds {
+			if each.savedIn == now && each.from != current {
+				each.source = s.save(each.from)
+			}
+		}
+		s.work()
+		ending := s.rounds[0]
+		s.rounds = s.rounds[1:]
+		ending.run(s, ending.source)
+		s.check()
+	}
+	result = "passed"
 }
 
 func pick[T any](s *sequence, choices ...T) T { return choices[s.random.IntN(len(choices))] }
@@ -370,7 +394,7 @@ func (s *sequence) restoreFromDisks(saved source) {
 func (s *sequence) restore(saved source, command string) {
 	s.killAll()
 	s.drawMembers()
-	bump := pick[int64](s, 0, 0, 1000, 1_000_000_000)
+	bump := pick(s, s.bumps...)
 	if s.isAheadOfClock() {
 		bump += s.revision - saved.contents.revision + 1
 		command = strings.Replace(command, "import", "restore", 1) // only a restore has --bump-revision
