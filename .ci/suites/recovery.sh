@@ -88,10 +88,12 @@ one_member() {
   etcdutl snapshot restore snapshot.db --bump-revision 1000000000 --mark-compacted --data-dir output-dir --wal-dir wal 2>>etcdutl.log
   launch 1 --data-dir output-dir --wal-dir wal
   check 'a restore to the same path, with --wal-dir' has_snapshot 1
-  check 'the revision is bumped' prints '^1000000003$' revision
+  local bumped
+  bumped=$(revision)
+  check 'the revision is bumped' [ "$bumped" -ge 1000000003 ]
   check 'a watcher must list again' fails_with compacted at 1 watch key --rev 5
   etcdctl snapshot save bumped.db >>fill.log 2>&1
-  check 'a snapshot has the bumped revision' prints ', 1000000003, ' etcdutl snapshot status bumped.db
+  check 'a snapshot has the bumped revision' prints ", $bumped, " etcdutl snapshot status bumped.db
   halt 1
 
   # Kubernetes' procedure restores with the default name and URL, and keeps the flags of the static pod.

@@ -124,6 +124,12 @@ public final class ImportCommand implements Callable<Integer> {
     }
     Check.range("--idle", idleSeconds, 1, 3600);
     NewMember member = target.member();
+    if (keepsRevisions && !skipsDigest) {
+      report(
+          "Warning: a snapshot comes from a running cluster, which may have assigned later"
+              + " revisions. Their watchers would miss writes; if in doubt, import again without"
+              + " --keep-revisions.");
+    }
     EtcdImport.Result result =
         target.importStore(
             this::read, keepsRevisions ? new RestoreRequest(0) : new RestoreRequest());
@@ -137,6 +143,7 @@ public final class ImportCommand implements Callable<Integer> {
               .number("leases", view.leases().size())
               .number("revision", view.revision())
               .number("compactRevision", view.compactRevision())
+              .number("startRevisionMin", target.startRevisionMin())
               .number("hashKV", result.hashKv())
               .number("sizeBytes", view.sizeBytes())
               .text("state", HexFormat.of().toHexDigits(view.stateHash()))

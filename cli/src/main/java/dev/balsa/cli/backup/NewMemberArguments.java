@@ -11,6 +11,7 @@ import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.kv.ExceededLimits;
+import dev.balsa.kv.StartingPoint;
 import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.RestoreRequest;
@@ -25,12 +26,12 @@ import dev.balsa.server.ExitCode;
 import dev.balsa.server.migration.EtcdImport;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -89,6 +90,9 @@ final class NewMemberArguments {
               + " for an embedded member).")
   private @Nullable String clusterName;
 
+  /** The lowest revision at which the cluster can start, once the member has been created. */
+  private long startRevisionMin;
+
   /** Returns the new member, after checking that its directory is empty. */
   NewMember member() throws IOException {
     NewMember member = NewCluster.member(cluster(), number());
@@ -104,6 +108,10 @@ final class NewMemberArguments {
 
   /** Creates the member's directory; see {@link NewCluster#createMember}. */
   void create(NewCluster.Source source, boolean force) throws IOException {
+    Instant now = Instant.now();
+    StartingPoint start = NewCluster.lowestStart(source, now);
+    startRevisionMin = start.revision();
+    start.warning(now).ifPresent(text -> spec.commandLine().getErr().println("Warning: " + text));
     try {
       NewCluster.createMember(source, cluster(), number(), force);
     } catch (FormerClusterRunningException e) {
@@ -137,12 +145,14 @@ final class NewMemberArguments {
     try (ImportDirectory target = new ImportDirectory(memberDirectory())) {
       EtcdImport.Result result =
           importer.read(target.scratch(), new StoreBuilder(tables, target.files()));
-      boolean keepsHistory = request.revisionBump().equals(OptionalLong.of(0));
       for (String warning :
-          ExceededLimits.warnings(result.store().view(), defaultLimits(), keepsHistory)) {
+          ExceededLimits.warnings(
+              result.store().view(), defaultLimits(), request.keepsRevision())) {
         spec.commandLine().getErr().println("Warning: with the default settings, " + warning + ".");
       }
-      create(new NewCluster.Imported(target, result.store(), request), /* force= */ false);
+      create(
+          new NewCluster.Imported(target, result.store(), result.term(), request),
+          /* force= */ false);
       return result;
     }
   }
@@ -197,10 +207,17 @@ final class NewMemberArguments {
         Objects.requireNonNullElse(initialCluster, name() + "=http://localhost:2380"));
   }
 
+  long startRevisionMin() {
+    return startRevisionMin;
+  }
+
   /** Returns a message that describes the operator's next step. */
   String next(NewMember member) {
-    return "Member %s of %s is ready in %s.%s %s"
+    return ("The cluster will start at revision %s or higher. Check that no client has seen a"
+            + " higher one.%n"
+            + "Member %s of %s is ready in %s.%s %s")
         .formatted(
+            startRevisionMin,
             member.member(),
             member.voters().size(),
             directory,

@@ -4,6 +4,7 @@ import dev.balsa.core.Check;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.internal.backup.Salvage;
+import dev.balsa.kv.StartingPoint;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.backup.LogBackup;
@@ -14,6 +15,7 @@ import dev.balsa.server.ExitCode;
 import dev.balsa.server.migration.EtcdImport;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +71,8 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--bump-revision",
       paramLabel = "AMOUNT",
       description =
-          "Add exactly this amount to the backup's revision, as etcdutl does. Use the same "
-              + "amount for every member (default: derive the revision from the clock).")
+          "Add at least this amount to the backup's revision, even if the revision that is "
+              + "derived from the clock is lower. Use the same amount for every member.")
   private @Nullable Long revisionBump;
 
   @Option(
@@ -126,6 +128,7 @@ public final class RestoreCommand implements Callable<Integer> {
       SalvageReport.addTo(result, salvage);
     } else if (FileChecks.isDirectory(source)) {
       LogBackup backup = LogBackup.open(source, Build.current().highestLevel());
+      warnIfClockIsBehind(backup);
       long last = Objects.requireNonNullElse(toIndex, backup.lastIndex());
       target.create(new NewCluster.Backup(backup, last, request), force);
       result.number("lastIndex", last);
@@ -142,11 +145,24 @@ public final class RestoreCommand implements Callable<Integer> {
               + source
               + " is not a directory");
     }
+    result.number("startRevisionMin", target.startRevisionMin());
     spec.commandLine()
         .getOut()
         .println(
             json ? result.end() : "Restored " + restored + ".\n" + losses + target.next(member));
     return ExitCode.DONE.number();
+  }
+
+  private void warnIfClockIsBehind(LogBackup backup) {
+    Instant now = Instant.now();
+    if (backup.time().isAfter(now.plus(StartingPoint.CLOCK_TOLERANCE))) {
+      spec.commandLine()
+          .getErr()
+          .printf(
+              "Warning: this machine's clock (%s) is behind the time of the backup, so revisions"
+                  + " and terms can go back. Check the clocks before you start the members.%n",
+              now);
+    }
   }
 
   /** Returns a number with its noun, such as "1 key" or "2 keys". */

@@ -5,8 +5,8 @@ import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.ExceededLimits;
+import dev.balsa.kv.StartingPoint;
 import dev.balsa.kv.StoreBuilder;
-import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.backup.ImportDirectory;
 import dev.balsa.log.directory.DirectoryConversion;
 import dev.balsa.log.directory.DirectoryLayout;
@@ -16,6 +16,7 @@ import dev.balsa.server.migration.EtcdImport;
 import dev.balsa.server.migration.RestoredDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Objects;
 
 /** Imports the files that etcdutl writes to a data directory. */
@@ -62,16 +63,16 @@ final class EtcdDirectory {
     ServerLog.warn("importing " + database + ", which is deleted once the import is durable");
     InitialCluster initial = new InitialCluster(restored.peerUrls());
     MemberSettings settings = FlagSettings.member(flags);
-    EtcdImport data;
     try (ImportDirectory directory = new ImportDirectory(target)) {
       StoreBuilder store = new StoreBuilder(settings.memory().tableSettings(), directory.files());
-      data = EtcdImport.read(database, /* checksDigest= */ false, store);
-      StoreBuilder.Built built = data.finish().store();
-      ExceededLimits.warnings(built.view(), settings.store(), data.wasBumped())
+      EtcdImport data = EtcdImport.readRestored(database, store);
+      EtcdImport.Result result = data.finish();
+      ExceededLimits.warnings(result.store().view(), settings.store(), /* keepsHistory= */ false)
           .forEach(ServerLog::warn);
+      var source =
+          new NewCluster.Imported(directory, result.store(), result.term(), data.request());
       NewCluster.createMember(
-          new NewCluster.Imported(
-              directory, built, data.wasBumped() ? new RestoreRequest(0) : new RestoreRequest()),
+          source,
           MemberConfig.of(initial.members())
               .name(InitialCluster.clusterName(restored.memberIds()))
               .aliases(restored.memberIds())
@@ -79,15 +80,12 @@ final class EtcdDirectory {
               .directory(target),
           initial.number(restored.name()),
           /* force= */ false);
-    }
-    if (data.wasBumped()) {
+      Instant now = settings.clock().instant();
+      StartingPoint start = NewCluster.lowestStart(source, now);
       ServerLog.warn(
-          "the revision is the one that --bump-revision has set; if Balsa has restored this snapshot"
-              + " before, clients may have seen higher ones, so restore it without that option");
-    } else {
-      ServerLog.warn(
-          "the snapshot was restored without --bump-revision, so the revision will be raised"
-              + " past all earlier ones and the history compacted");
+          "the revision will be raised to at least %s, and the history compacted"
+              .formatted(start.revision()));
+      start.warning(now).ifPresent(ServerLog::warn);
     }
   }
 }

@@ -9,6 +9,7 @@ import dev.balsa.cli.server.InProcessMember;
 import dev.balsa.internal.backup.Backups;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.server.ExitCode;
 import dev.balsa.testing.Await;
@@ -111,11 +112,22 @@ class BackupCommandsTest {
     String members = "--members=1=" + cluster.member(1).address();
     rejected(
         ExitCode.USAGE, "must be from 1", "restore", path("backup"), target, "--bump-revision=0");
-    done("restore", path("backup"), target, "--id=1", members, "--bump-revision=500");
+    long bump = RestoreRequest.REVISION_BUMP_MAX;
+    Run ahead =
+        Run.of("restore", path("backup"), target, "--id=1", members, "--bump-revision=" + bump);
+    assertThat(ahead.out()).contains("will start at revision " + (bump + 1) + " or higher");
+    assertThat(ahead.err()).contains("is ahead of this machine's clock");
     try (EmbeddedMember restored = cluster.directory(directory.resolve("new")).start(1)) {
       assertThat(restored.map("names", String.class).get("k")).isEqualTo("saved");
-      assertThat(restored.store().view().compactRevision()).isEqualTo(revision + 500);
+      assertThat(restored.store().view().compactRevision()).isEqualTo(revision + bump);
     }
+
+    Path manifest = directory.resolve("backup/backup.properties");
+    Files.writeString(manifest, Files.readString(manifest).replace("time=2", "time=3"));
+    Run behind = Run.of("restore", path("backup"), "--data-dir", path("other"), "--json");
+    assertThat(behind.err()).contains("is behind the time of the backup");
+    assertThat(JsonMapper.shared().readTree(behind.out()).get("startRevisionMin").asLong())
+        .isGreaterThan(revision);
   }
 
   @Test

@@ -114,7 +114,7 @@ class EtcdDirectoryTest {
     StoreBuilder store =
         new StoreBuilder(TableSettings.IN_MEMORY, new StateDirectory(FileDisk.at(root)));
     Path database = root.resolve(directory + "/member/snap/db");
-    assertThat(EtcdImport.read(database, false, store).wasBumped())
+    assertThat(EtcdImport.readRestored(database, store).request().revisionBump().isPresent())
         .isEqualTo(directory.equals("bumped"));
   }
 

@@ -1,7 +1,6 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.ControlState.Restoring;
 import dev.balsa.kv.auth.AuthChanges;
 import dev.balsa.kv.auth.AuthState;
 import dev.balsa.kv.requests.Alarm;
@@ -28,7 +27,6 @@ import dev.balsa.kv.responses.RevisionResponse;
 import dev.balsa.kv.responses.TickResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 
 /** Applies a {@link ControlRequest} to a draft. */
 final class ControlChanges {
@@ -85,7 +83,7 @@ final class ControlChanges {
         draft.control(draft.control().withAuth(auth));
         yield done();
       }
-      case RestoreRequest restore -> restore(restore.revisionBump());
+      case RestoreRequest restore -> restore(restore);
       case QuotaRequest quota -> recordQuota(quota);
       case AlarmRequest alarm -> new AlarmResponse(draft.revision(), alarm(alarm));
       case MemberAttributesRequest member -> publish(member.attributes());
@@ -113,13 +111,13 @@ final class ControlChanges {
     return done();
   }
 
-  private RevisionResponse restore(OptionalLong revisionBump) {
-    if (revisionBump.orElse(0) > 0) {
-      draft.skipRevisions(revisionBump.getAsLong());
+  private RevisionResponse restore(RestoreRequest request) {
+    // The bump is added now, so that a second recovery before the first term does not lose it.
+    if (request.revisionBump().orElse(0) > 0) {
+      draft.skipRevisions(request.revisionBump().getAsLong());
     }
-    Restoring raised =
-        revisionBump.isPresent() ? Restoring.AUTH_REVISION : Restoring.BOTH_REVISIONS;
-    draft.control(draft.control().withAuth(before.auth().at(Long.MAX_VALUE)).withRestoring(raised));
+    draft.control(
+        draft.control().withAuth(before.auth().at(Long.MAX_VALUE)).withRestoring(request));
     before.alarms().forEach(alarm -> draft.control(draft.control().withAlarm(alarm, false)));
     for (long id : before.members().keys()) {
       draft.control(draft.control().withMember(new MemberAttributes(id, "", List.of(), List.of())));
@@ -137,14 +135,15 @@ final class ControlChanges {
   }
 
   /** Completes a {@link RestoreRequest} when the first leader starts its term. */
-  void completeRestore(long term) {
-    if (before.control().restoring() == Restoring.BOTH_REVISIONS) {
-      long revision = before.revision();
-      draft.skipRevisions(RestoreRequest.revisionAfter(revision, term) - revision);
+  void completeRestore(RestoreRequest request, long term) {
+    if (!request.keepsRevision()) {
+      long unbumped = before.revision() - request.revisionBump().orElse(0);
+      long standard = RestoreRequest.revisionAfter(unbumped, term);
+      draft.skipRevisions(Math.max(0, standard - before.revision()));
     }
     long authRevision = RestoreRequest.revisionAfter(before.auth().revision(), term);
     AuthState auth = before.auth().raisedTo(authRevision);
-    draft.control(draft.control().withAuth(auth).withRestoring(Restoring.NONE));
+    draft.control(draft.control().withAuth(auth).withRestoring(null));
   }
 
   private static long owner(Access access) {

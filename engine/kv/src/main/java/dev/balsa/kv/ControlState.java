@@ -3,27 +3,29 @@ package dev.balsa.kv;
 import dev.balsa.core.ByteReader;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
+import dev.balsa.core.MalformedBytesException;
 import dev.balsa.kv.auth.AuthSnapshot;
 import dev.balsa.kv.auth.AuthState;
 import dev.balsa.kv.codec.ControlCodec;
-import dev.balsa.kv.codec.RequestCodec;
 import dev.balsa.kv.codec.SnapshotInput;
 import dev.balsa.kv.codec.SnapshotOutput;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.QuotaRequest;
+import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.tree.ImmutableTreeMap;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a store other than its keys and their history. Most writes do not change it.
  *
- * @param restoring the revisions that a restore raises when the next term starts
+ * @param restoring the restore that is completed when the next term starts, if there is one
  */
 record ControlState(
     LogTime logTime,
@@ -32,7 +34,7 @@ record ControlState(
     ImmutableTreeMap<Long, MemberAttributes> members,
     AuthState auth,
     ImmutableTreeMap<Long, QuotaRequest> quotas,
-    Restoring restoring) {
+    @Nullable RestoreRequest restoring) {
   static final ControlState EMPTY =
       new ControlState(
           new LogTime(0, 0),
@@ -41,14 +43,7 @@ record ControlState(
           ImmutableTreeMap.empty(),
           AuthState.EMPTY,
           ImmutableTreeMap.empty(),
-          Restoring.NONE);
-
-  /** Snapshots contain the ordinal. */
-  enum Restoring {
-    NONE,
-    BOTH_REVISIONS,
-    AUTH_REVISION
-  }
+          /* restoring= */ null);
 
   /** See {@link StoreView#logTimeMillis()} and {@link StoreView#tickFromMillis()}. */
   record LogTime(long millis, long tickFromMillis) {}
@@ -115,7 +110,7 @@ record ControlState(
         restoring);
   }
 
-  ControlState withRestoring(Restoring newRestoring) {
+  ControlState withRestoring(@Nullable RestoreRequest newRestoring) {
     return new ControlState(logTime, leases, alarms, members, auth, quotas, newRestoring);
   }
 
@@ -160,7 +155,8 @@ record ControlState(
         out,
         each ->
             out.varint(each.member()).varint(each.quotaBytes()).varint(each.memoryQuotaBytes()));
-    RequestCodec.constant(restoring, out);
+    // 0 stands for no restore, 1 for one without a bump, and a larger number for a bump plus 2.
+    out.varint(restoring == null ? 0 : restoring.revisionBump().orElse(-1) + 2);
     return out.written();
   }
 
@@ -203,7 +199,7 @@ record ControlState(
             ImmutableTreeMap.empty(),
             auth,
             ImmutableTreeMap.empty(),
-            Restoring.NONE);
+            /* restoring= */ null);
     for (MemberAttributes member :
         ControlCodec.readList(rest, () -> ControlCodec.readMember(rest))) {
       state = state.withMember(member);
@@ -214,8 +210,14 @@ record ControlState(
               new QuotaRequest(
                   rest.varint("member"), rest.varint("quotaBytes"), rest.varint("memoryQuota")));
     }
-    state = state.withRestoring(RequestCodec.constant(rest, Restoring.values()));
+    long restore = rest.varint("restore");
     rest.end();
-    return state;
+    if (restore < 0 || restore - 2 > RestoreRequest.REVISION_BUMP_MAX) {
+      throw new MalformedBytesException("the pending restore is invalid: " + restore);
+    }
+    return restore == 0
+        ? state
+        : state.withRestoring(
+            restore == 1 ? new RestoreRequest() : new RestoreRequest(restore - 2));
   }
 }

@@ -12,6 +12,7 @@ import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.RangeResponse;
@@ -54,6 +55,7 @@ public final class Store implements StateMachine {
   private final BlockCache cache;
   private volatile StoreView view = StoreView.EMPTY;
   private volatile @Nullable CommandObserver observer;
+  private volatile Consumer<StartingPoint> restoreListener = start -> {};
 
   /** Creates an empty store that stays in memory. */
   public Store() {
@@ -132,13 +134,15 @@ public final class Store implements StateMachine {
     return result;
   }
 
-  /** Completes a pending {@link dev.balsa.kv.requests.RestoreRequest}. */
+  /** Completes a pending {@link RestoreRequest}. */
   @Override
   public void termStarted(Entry entry) {
-    if (view.control().restoring() != ControlState.Restoring.NONE) {
+    RestoreRequest restoring = view.control().restoring();
+    if (restoring != null) {
       Draft draft = new Draft(view);
-      new ControlChanges(view, draft).completeRestore(entry.term());
+      new ControlChanges(view, draft).completeRestore(restoring, entry.term());
       view = draft.published(entry.index());
+      restoreListener.accept(new StartingPoint(view.revision(), entry.term()));
       notifyListeners();
     }
   }
@@ -263,6 +267,14 @@ public final class Store implements StateMachine {
   /** Removes a result listener. A call may still be in progress when this method returns. */
   public void removeResultListener(BiConsumer<Request, Response> listener) {
     resultListeners.remove(listener);
+  }
+
+  /**
+   * Sets the listener that is called whenever a restore is completed, before any later command is
+   * applied. It runs on the applier thread and must not block.
+   */
+  public void onRestored(Consumer<StartingPoint> listener) {
+    restoreListener = listener;
   }
 
   /** Sets the observer of all later commands. */

@@ -43,7 +43,7 @@ class RestoreTest {
   }
 
   @ParameterizedTest
-  @CsvSource({", 7000", "0, 1", "500, 501"})
+  @CsvSource({", 7000", "0, 1", "500, 7000", "9000, 9001"})
   void snapshotKeepsPendingRestore(Long bump, long revision) throws IOException {
     apply(bump == null ? new RestoreRequest() : new RestoreRequest(bump));
     ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
@@ -53,6 +53,14 @@ class RestoreTest {
     startTerm(copy, EPOCH + 140);
     assertThat(copy.revision()).isEqualTo(revision);
     assertThat(copy.view().auth().revision()).isEqualTo(7000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1000000001", "1000000005, 1000000006"})
+  void bumpGivesNoLessThanTheDefaultIfTheClockIsBehind(long bump, long revision) {
+    apply(new RestoreRequest(bump));
+    startTerm(store, 7);
+    assertThat(store.revision()).isEqualTo(revision);
   }
 
   @Test

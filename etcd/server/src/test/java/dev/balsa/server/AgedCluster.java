@@ -62,7 +62,8 @@ public final class AgedCluster {
         store.put(new KeyValue(Bytes.utf8(key(i)), value, i + 2, i + 2, 1, 0));
       }
       for (var export =
-              new SnapshotExport(store.build().view(), History.MARK_BYTES_MAX, () -> true);
+              new SnapshotExport(
+                  store.build().view(), /* term= */ 1, History.MARK_BYTES_MAX, () -> true);
           export.hasNext(); ) {
         export.next().getBlob().writeTo(out);
       }
@@ -75,7 +76,7 @@ public final class AgedCluster {
     try (ImportDirectory target = new ImportDirectory(directory)) {
       StoreBuilder builder = new StoreBuilder(MEMORY.tableSettings(), target.files());
       StoreBuilder.Built store = EtcdImport.read(snapshot, true, builder).finish().store();
-      var source = new NewCluster.Imported(target, store, new RestoreRequest(0));
+      var source = new NewCluster.Imported(target, store, /* term= */ 0, new RestoreRequest(0));
       NewCluster.createMember(source, cluster, 1, /* force= */ false);
     }
   }

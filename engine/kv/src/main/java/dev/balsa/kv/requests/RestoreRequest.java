@@ -10,8 +10,9 @@ import java.util.OptionalLong;
  * {@link #revisionAfter} when the first leader starts its term. The response is a {@link
  * dev.balsa.kv.responses.RevisionResponse}.
  *
- * @param revisionBump the amount to add to the revision, at most {@value #REVISION_BUMP_MAX}; 0
- *     keeps the revision and the history. If empty, the revision is raised like the auth revision
+ * @param revisionBump the least amount to add to the revision, at most {@value #REVISION_BUMP_MAX}.
+ *     The revision is raised like the auth revision if that adds more, or if the amount is empty. 0
+ *     keeps the revision and the history
  */
 public record RestoreRequest(OptionalLong revisionBump) implements ControlRequest {
   /** The largest explicit bump, which is a tenth of the numbers with up to 14 digits. */
@@ -39,9 +40,24 @@ public record RestoreRequest(OptionalLong revisionBump) implements ControlReques
     this(OptionalLong.empty());
   }
 
-  /** Creates a request that adds an exact amount to the revision. */
+  /** Creates a request that adds at least an amount to the revision, or keeps it if that is 0. */
   public RestoreRequest(long revisionBump) {
     this(OptionalLong.of(revisionBump));
+  }
+
+  /** Returns whether the revision and the history stay as they are. */
+  public boolean keepsRevision() {
+    return revisionBump.equals(OptionalLong.of(0));
+  }
+
+  /** Returns the revision that stands for a time in Unix milliseconds; negative before 2026. */
+  public static long revisionAt(long millis) {
+    return (millis - EPOCH_MILLIS) * REVISIONS_PER_MILLI;
+  }
+
+  /** Returns the time in Unix milliseconds that a revision stands for. */
+  public static long millisAt(long revision) {
+    return EPOCH_MILLIS + revision / REVISIONS_PER_MILLI;
   }
 
   /**
@@ -53,7 +69,7 @@ public record RestoreRequest(OptionalLong revisionBump) implements ControlReques
    * @param term the term of the first leader, which is the wall clock in Unix milliseconds
    */
   public static long revisionAfter(long revision, long term) {
-    long clock = (term - EPOCH_MILLIS) * REVISIONS_PER_MILLI;
+    long clock = revisionAt(term);
     // Always adding at least the fallback would give two restores of a recent backup one revision.
     return clock > revision ? clock : revision + FALLBACK_BUMP;
   }

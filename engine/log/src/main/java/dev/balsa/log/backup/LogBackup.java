@@ -42,6 +42,7 @@ import java.util.Properties;
  * @param snapshotIndex the last index in the snapshot, or 0 if there is none; the earliest index
  *     that can be restored
  * @param lastIndex the index of the last entry; the last entries may be uncommitted
+ * @param term the member's term
  * @param stateFileBytes the size of the snapshot's state files
  * @param voterAddresses the peer addresses (host:port) of the voters at the time of the backup
  */
@@ -52,6 +53,7 @@ public record LogBackup(
     int level,
     long snapshotIndex,
     long lastIndex,
+    long term,
     long stateFileBytes,
     List<String> voterAddresses) {
   private static final int FORMAT = 1;
@@ -197,8 +199,17 @@ public record LogBackup(
       List<String> voters) {
     long snapshotIndex = verdict.snapshot() == null ? 0 : verdict.snapshot().index();
     long lastIndex = Math.max(snapshotIndex, verdict.lastIndex());
+    long term = verdict.hardState().term();
     return new LogBackup(
-        directory, id, time, level, snapshotIndex, lastIndex, verdict.files().sizeBytes(), voters);
+        directory,
+        id,
+        time,
+        level,
+        snapshotIndex,
+        lastIndex,
+        term,
+        verdict.files().sizeBytes(),
+        voters);
   }
 
   /**

@@ -125,6 +125,8 @@ public record NewMember(
    * @param target this member's directory
    * @param files the snapshot's files in {@link ImportDirectory#files}, or null if it has no list
    * @param stateHash a hash that is equal on all members if and only if their states are equal
+   * @param term the highest known term of the snapshot's cluster, or 0; the new cluster starts
+   *     after it even if the clock is behind
    * @param commands commands to apply after the snapshot
    * @throws IOException if an I/O error occurs
    */
@@ -133,6 +135,7 @@ public record NewMember(
       Content snapshot,
       @Nullable FileList files,
       long stateHash,
+      long term,
       List<Bytes> commands)
       throws IOException {
     create(
@@ -140,13 +143,14 @@ public record NewMember(
         origin(commands, stateHash),
         ClusterLevel.FIRST,
         (data, log) -> {
-          log.append(new HardState(1, HardState.NONE), List.of());
+          long lastTerm = Math.max(1, term);
+          log.append(new HardState(lastTerm, HardState.NONE), List.of());
           if (files != null) {
             LogBackup.transfer(
                 target.scratch(), target.staged().path(), files, /* keepsSource= */ false);
           }
           begin(log, new LogId(1, 1), data.level(), snapshot, files);
-          append(log, 1, commands);
+          append(log, lastTerm, commands);
         });
   }
 
@@ -227,12 +231,11 @@ public record NewMember(
           Entry restored = entry;
           if (entry.kind() == EntryKind.CONFIGURATION) {
             // The former members are dropped, but the level rises at the same index as before.
-            int level = entry.configuration().level();
+            // An empty entry cannot stand in for this one: it tells the state machine that a term
+            // has started, and later commands would be replayed on a different state.
+            data.raiseLevel(entry.configuration().level());
             restored =
-                level > data.level()
-                    ? Entry.of(entry.index(), entry.term(), configuration().withLevel(level))
-                    : new Entry(entry.index(), entry.term(), EntryKind.NO_OP, Bytes.EMPTY);
-            data.raiseLevel(level);
+                Entry.of(entry.index(), entry.term(), configuration().withLevel(data.level()));
           }
           log.append(null, List.of(restored));
           unsyncedBytes[0] += entry.sizeBytes();

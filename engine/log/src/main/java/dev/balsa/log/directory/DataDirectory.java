@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -314,8 +315,13 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
    * @throws IOException see {@link SegmentedLog#open}
    */
   public SegmentedLog openLog(LogSettings settings) throws IOException {
+    return openLog(settings, InstantSource.system());
+  }
+
+  /** Like {@link #openLog(LogSettings)}, with the given wall clock. */
+  public SegmentedLog openLog(LogSettings settings, InstantSource clock) throws IOException {
     LogSettings own = settings.withOwner(identity().directoryId());
-    RestoredStart.prepare(identityFile, disk, own, System.currentTimeMillis());
+    RestoredStart.prepare(identityFile, disk, own, clock.millis());
     SegmentedLog log = SegmentedLog.open(disk, own);
     boolean remembered = false;
     try {

@@ -143,6 +143,7 @@ class DirectoryCrashPointsTest {
               out -> out.write(Bytes.utf8("snapshot").toArray()),
               TestSnapshots.create(drafts, List.of("file")),
               0,
+              0,
               List.of(command(2), command(3), command(4)));
     }
   }

@@ -120,7 +120,7 @@ class LogBackupTest {
 
   private static void beginWith(Path path, NewMember.Content content) throws IOException {
     try (ImportDirectory target = new ImportDirectory(path)) {
-      member(path).beginWith(target, content, null, 0, List.of());
+      member(path).beginWith(target, content, null, 0, 0, List.of());
     }
   }
 

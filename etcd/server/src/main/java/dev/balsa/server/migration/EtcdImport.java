@@ -3,11 +3,13 @@ package dev.balsa.server.migration;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.balsa.core.ByteReader;
 import dev.balsa.core.Bytes;
+import dev.balsa.core.Check;
 import dev.balsa.etcd.lease.StoredLease;
 import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.Sha256;
 import dev.balsa.log.backup.CorruptBackupException;
 import dev.balsa.server.migration.bbolt.BboltReader;
@@ -21,17 +23,26 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 
 /** Builds a store from an etcd snapshot, preserving its revisions. Not thread-safe. */
 public final class EtcdImport {
   private static final int SECTOR_BYTES = 512;
 
+  /** The largest imported term, which keeps the revision that is derived from it in range. */
+  private static final long TERM_MAX = 1L << 55;
+
   private final StoreBuilder store;
   private final Map<Long, Long> ttlSecondsByLease = new HashMap<>();
   private long revision = 1;
 
-  /** The revision of the last bump, or 0 if there is none or etcd has since started on the file. */
-  private long bumpedRevision;
+  private long term;
+
+  /** The revision of the last version in the file. */
+  private long versionRevision;
+
+  /** The amount by which etcdutl has raised the revision, or 0 if a write has followed. */
+  private long revisionBump;
 
   private EtcdImport(StoreBuilder store) {
     this.store = store;
@@ -45,6 +56,21 @@ public final class EtcdImport {
    */
   public static EtcdImport read(Path path, boolean checksDigest, StoreBuilder store)
       throws IOException {
+    return read(path, checksDigest, /* defersBump= */ false, store);
+  }
+
+  /**
+   * Reads the database that {@code etcdutl snapshot restore} has written. Its {@code
+   * --bump-revision} is not applied, but becomes part of {@link #request}.
+   *
+   * @throws CorruptBackupException if the file is corrupt, incomplete or not an etcd database
+   */
+  public static EtcdImport readRestored(Path path, StoreBuilder store) throws IOException {
+    return read(path, /* checksDigest= */ false, /* defersBump= */ true, store);
+  }
+
+  private static EtcdImport read(
+      Path path, boolean checksDigest, boolean defersBump, StoreBuilder store) throws IOException {
     try (FileChannel file = FileChannel.open(path)) {
       BboltReader buckets = new BboltReader(path, file);
       if (checksDigest) {
@@ -54,7 +80,7 @@ public final class EtcdImport {
         throw new CorruptBackupException(path, "it is a bbolt file, but lacks etcd's buckets");
       }
       EtcdImport imported = new EtcdImport(store);
-      imported.readBuckets(buckets);
+      imported.readBuckets(buckets, defersBump);
       return imported;
     } catch (InvalidProtocolBufferException | IllegalArgumentException | ArithmeticException e) {
       throw new CorruptBackupException(
@@ -80,21 +106,20 @@ public final class EtcdImport {
     }
   }
 
-  private void readBuckets(BboltReader buckets) throws IOException {
+  private void readBuckets(BboltReader buckets, boolean defersBump) throws IOException {
     buckets.forEach(KeyBucket.NAME, this::readVersion);
-    buckets.forEach(
-        EtcdSchema.META,
-        (key, value) -> {
-          // Even an unfinished compaction may already have deleted some versions.
-          if (key.equals(EtcdSchema.SCHEDULED_COMPACTION)
-              || key.equals(EtcdSchema.FINISHED_COMPACTION)) {
-            compact(EtcdSchema.number(value));
-          }
-          if (key.equals(EtcdSchema.FINISHED_COMPACTION)
-              && EtcdSchema.number(value) >= bumpedRevision) {
-            bumpedRevision = 0;
-          }
-        });
+    Map<Bytes, Bytes> meta = new HashMap<>();
+    buckets.forEach(EtcdSchema.META, meta::put);
+    ToLongFunction<Bytes> number =
+        key -> EtcdSchema.number(meta.getOrDefault(key, EtcdSchema.number(0)));
+    term = number.applyAsLong(EtcdSchema.BALSA_TERM);
+    Check.range("the term", term, 0, TERM_MAX);
+    long finished = number.applyAsLong(EtcdSchema.FINISHED_COMPACTION);
+    // Once etcd has started on the file, it has finished the compaction that marks the bump.
+    long pendingBump = Math.min(revisionBump, versionRevision - finished);
+    revisionBump = defersBump ? Math.clamp(pendingBump, 0, RestoreRequest.REVISION_BUMP_MAX) : 0;
+    // Even an unfinished compaction may already have deleted some versions.
+    compact(Math.max(finished, number.applyAsLong(EtcdSchema.SCHEDULED_COMPACTION) - revisionBump));
     buckets.forEach(
         EtcdSchema.LEASE,
         (key, value) -> {
@@ -120,16 +145,17 @@ public final class EtcdImport {
         dev.balsa.etcd.kv.KeyValue.parser()
             .parseFrom(value.sharedArray(), value.sharedOffset(), value.length());
     // etcdutl's --bump-revision writes a version without a key, and compacts at that revision.
-    if (!pair.getKey().isEmpty()) {
+    boolean hasKey = !pair.getKey().isEmpty();
+    revisionBump = hasKey || isDeletion ? 0 : main - Math.max(1, versionRevision);
+    versionRevision = main;
+    if (hasKey) {
       add(main, sub, pair, isDeletion);
-    } else if (!isDeletion) {
-      bumpedRevision = main;
     }
   }
 
-  /** Returns whether the revision is the one that etcdutl's {@code --bump-revision} has set. */
-  public boolean wasBumped() {
-    return bumpedRevision == revision;
+  /** Returns how to raise the revision of a store that {@link #readRestored} has read. */
+  public RestoreRequest request() {
+    return revisionBump == 0 ? new RestoreRequest() : new RestoreRequest(revisionBump);
   }
 
   void add(long atRevision, int sub, dev.balsa.etcd.kv.KeyValue pair, boolean isDeletion)
@@ -169,14 +195,16 @@ public final class EtcdImport {
    * An imported store.
    *
    * @param hashKv the hash that {@code etcdctl endpoint hashkv} reports for it
+   * @param term the term of the Balsa member that the data was last saved from, or 0
    */
-  public record Result(StoreBuilder.Built store, long hashKv) {}
+  public record Result(StoreBuilder.Built store, long hashKv, long term) {}
 
   /** Completes the import. Leases restart with their full TTL. */
   public Result finish() throws IOException {
     ttlSecondsByLease.forEach(store::lease);
     StoreBuilder.Built built = store.build();
     StoreView view = built.view();
-    return new Result(built, Integer.toUnsignedLong(new KeyBucket(view).hash(view.revision())));
+    return new Result(
+        built, Integer.toUnsignedLong(new KeyBucket(view).hash(view.revision())), term);
   }
 }

@@ -13,6 +13,9 @@ final class EtcdSchema {
   static final Bytes SCHEDULED_COMPACTION = Bytes.utf8("scheduledCompactRev");
   static final Bytes FINISHED_COMPACTION = Bytes.utf8("finishedCompactRev");
 
+  /** The term of a Balsa member. etcdutl resets etcd's own key for the term, but keeps this one. */
+  static final Bytes BALSA_TERM = Bytes.utf8("balsaTerm");
+
   /** The size of the SHA-256 checksum that follows the bbolt file in a snapshot. */
   static final int DIGEST_BYTES = 32;
 

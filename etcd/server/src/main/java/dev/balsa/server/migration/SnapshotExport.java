@@ -37,14 +37,15 @@ public final class SnapshotExport implements Iterator<SnapshotResponse> {
   /**
    * Computes the file layout, which requires a pass over all key-value pairs but not their values.
    *
+   * @param term the member's term, after which a cluster that is restored from the file starts
    * @param markBytesMax see {@link History#olderPairs}
    * @param isWanted polled throughout; if it returns false, the export stops with a {@link
    *     java.util.concurrent.CancellationException}
    */
-  public SnapshotExport(StoreView view, long markBytesMax, BooleanSupplier isWanted) {
+  public SnapshotExport(StoreView view, long term, long markBytesMax, BooleanSupplier isWanted) {
     Map<String, Bucket> buckets = new HashMap<>(AuthBuckets.of(view.auth()));
     buckets.put(KeyBucket.NAME, new KeyBucket(view, markBytesMax, isWanted));
-    buckets.put(EtcdSchema.META, meta(view));
+    buckets.put(EtcdSchema.META, meta(view, term));
     buckets.put(EtcdSchema.LEASE, leases(view));
     for (String empty : List.of("alarm", "cluster", "members", "members_removed")) {
       buckets.put(empty, Bucket.of(Map.of()));
@@ -65,8 +66,9 @@ public final class SnapshotExport implements Iterator<SnapshotResponse> {
    * Returns the meta bucket. It omits the storage version, because etcd rejects files from newer
    * versions.
    */
-  private static Bucket meta(StoreView view) {
+  private static Bucket meta(StoreView view, long term) {
     Map<Bytes, Bytes> meta = new HashMap<>();
+    meta.put(EtcdSchema.BALSA_TERM, EtcdSchema.number(term));
     meta.put(EtcdSchema.APPLIED_INDEX, EtcdSchema.number(view.appliedIndex()));
     if (view.compactRevision() > 0) {
       Bytes compacted = KeyBucket.revisionKey(view.compactRevision(), 0, false);

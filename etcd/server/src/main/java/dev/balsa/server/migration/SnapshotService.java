@@ -81,8 +81,9 @@ public final class SnapshotService {
     return Math.min(History.MARK_BYTES_MAX, call.memory().reservationBytesMax() / 2);
   }
 
-  private static StoreReads.Stream snapshot(Call call, StoreView view) {
-    SnapshotExport export = new SnapshotExport(view, markBytes(call), call::isOpen);
+  private StoreReads.Stream snapshot(Call call, StoreView view) {
+    long term = store.header().getRaftTerm();
+    SnapshotExport export = new SnapshotExport(view, term, markBytes(call), call::isOpen);
     Iterator<LazyMessage> chunks =
         new Iterator<>() {
           @Override

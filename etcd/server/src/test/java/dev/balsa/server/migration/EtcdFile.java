@@ -88,7 +88,7 @@ enum EtcdFile {
 
   static byte[] export(StoreView view) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new SnapshotExport(view, History.MARK_BYTES_MAX, () -> true)
+    new SnapshotExport(view, /* term= */ 1, History.MARK_BYTES_MAX, () -> true)
         .forEachRemaining(piece -> out.writeBytes(piece.getBlob().toByteArray()));
     return out.toByteArray();
   }

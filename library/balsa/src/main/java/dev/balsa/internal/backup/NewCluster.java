@@ -13,6 +13,7 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.internal.member.MemberAssembly;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.kv.Commands;
+import dev.balsa.kv.StartingPoint;
 import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.RestoreRequest;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -58,10 +60,11 @@ public final class NewCluster {
    * A store that was read from etcd. Its former members are unknown, and are not checked.
    *
    * @param directory the new member's directory, in which the store was built
+   * @param term the term of the cluster that the store came from, or 0 if it is unknown
    * @param request how to raise the revision
    */
   public record Imported(
-      ImportDirectory directory, StoreBuilder.Built store, RestoreRequest request)
+      ImportDirectory directory, StoreBuilder.Built store, long term, RestoreRequest request)
       implements Source {}
 
   /**
@@ -133,22 +136,42 @@ public final class NewCluster {
     switch (source) {
       case Backup(LogBackup backup, long toIndex, RestoreRequest request) ->
           target.restore(backup, toIndex, List.of(restoreCommand(request)));
-      case Imported(ImportDirectory directory, StoreBuilder.Built store, RestoreRequest request) ->
+      case Imported imported ->
           target.beginWith(
-              directory,
-              SnapshotContent.of(store.snapshot())::writeTo,
-              store.files(),
-              store.view().stateHash(),
-              List.of(restoreCommand(request)));
+              imported.directory(),
+              SnapshotContent.of(imported.store().snapshot())::writeTo,
+              imported.store().files(),
+              imported.store().view().stateHash(),
+              imported.term(),
+              List.of(restoreCommand(imported.request())));
       case Salvaged salvaged ->
           target.beginWith(
               salvaged.directory(),
               SnapshotContent.of(salvaged.salvage().store().snapshot())::writeTo,
               salvaged.salvage().store().files(),
               salvaged.stateHash(),
+              salvaged.salvage().term(),
               salvaged.commands());
       case Survivor survivor -> recover(cluster.name(survivor.formerName()), target);
     }
+  }
+
+  /**
+   * Returns the lowest point at which a cluster can start from a source, if its members start after
+   * the given time. The revision of a log is not known until the members have replayed it.
+   */
+  public static StartingPoint lowestStart(Source source, Instant now) {
+    return switch (source) {
+      case Backup(LogBackup backup, long toIndex, RestoreRequest request) ->
+          StartingPoint.lowest(1, backup.term(), request, now);
+      case Imported imported ->
+          StartingPoint.lowest(
+              imported.store().view().revision(), imported.term(), imported.request(), now);
+      case Salvaged(ImportDirectory directory, Salvage salvage, RestoreRequest request) ->
+          StartingPoint.lowest(salvage.store().view().revision(), salvage.term(), request, now);
+      case Survivor(String formerName, DirectorySummary data) ->
+          StartingPoint.lowest(1, data.hardState().term(), new RestoreRequest(), now);
+    };
   }
 
   /** Uses the first level, which is valid wherever the restored log ends. */

@@ -46,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  *     Includes {@link KeyRange#ALL} if some of those entries cannot be read
  * @param machineCommands the commands for the state machines that follow their snapshot
  * @param appliedIndex the last entry that the state includes
+ * @param term the highest term of a readable entry
  * @param logProblem why entries after {@code appliedIndex} are or may be missing, or null if the
  *     state includes the entire log
  * @param voterAddresses the peer addresses of the former voters, if they are known
@@ -56,6 +57,7 @@ public record Salvage(
     List<KeyRange> staleRanges,
     List<Bytes> machineCommands,
     long appliedIndex,
+    long term,
     @Nullable String logProblem,
     List<String> voterAddresses) {
 
@@ -112,6 +114,7 @@ public record Salvage(
           replay.skipped.staleRanges(replay.store.view(), built.view(), hasGap),
           replay.machineCommands,
           replay.appliedIndex,
+          Math.max(log.start().term(), replay.term),
           replay.problem == null && hasGap ? "the log is corrupt or incomplete" : replay.problem,
           voters.isEmpty()
               ? DirectorySummary.voterAddresses(source, source, highestLevel)
@@ -134,6 +137,7 @@ public record Salvage(
     FrozenState machines = out -> {};
     long appliedIndex;
     long readIndex;
+    long term;
     @Nullable String problem;
 
     Replay(StateFiles files, TableSettings settings, long snapshotIndex) {
@@ -145,6 +149,7 @@ public record Salvage(
 
     void accept(Entry entry) {
       readIndex = entry.index();
+      term = Math.max(term, entry.term());
       if (problem != null) {
         return;
       }

@@ -357,7 +357,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
     // After a linearizable read, this member's log contains every write that has completed.
     requests.reading(() -> backend.query(Object::new)).about(() -> " (backup)").await();
     awaitDurable();
-    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    Instant now = memberSettings().clock().instant().truncatedTo(ChronoUnit.SECONDS);
     LogBackup.create(directory, destination, now, cluster.part().build().highestLevel());
   }
 

@@ -95,6 +95,7 @@ public record MemberAssembly(
         through = observing.between(through);
       }
       Store store = new Store(cluster.memberSettings().memory().tableSettings());
+      memberLog.logRestores(store, log.recovered().lastIndex(), cluster.memberSettings().clock());
       for (NodeObserver each : observers) {
         if (each instanceof CommandObserver commands) {
           store.observer(commands);
@@ -276,7 +277,7 @@ public record MemberAssembly(
   public static SegmentedLog openLog(DataDirectory directory, MemberConfig cluster) {
     Path path = cluster.directory();
     try {
-      return directory.openLog(cluster.memberSettings().log());
+      return directory.openLog(cluster.memberSettings().log(), cluster.memberSettings().clock());
     } catch (CorruptLogException e) {
       if (e.getCause() instanceof UnsupportedFormatException format) {
         throw new BalsaStartException(

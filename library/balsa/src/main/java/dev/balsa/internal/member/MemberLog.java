@@ -6,6 +6,7 @@ import dev.balsa.core.FollowerStatus;
 import dev.balsa.core.HardState;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.SnapshotMeta;
+import dev.balsa.kv.Store;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.Build;
@@ -14,6 +15,7 @@ import dev.balsa.node.NodeObserver;
 import dev.balsa.node.NodeStatus;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -71,6 +73,25 @@ final class MemberLog implements NodeObserver {
                     LOG.log(Level.ERROR, name + " cannot continue: " + failure.getCause());
                   }
                 }));
+  }
+
+  /**
+   * Logs where a restored cluster starts, so that an operator can check it.
+   *
+   * @param lastIndex the end of the log at startup; restores that are only replayed are not logged
+   */
+  void logRestores(Store store, long lastIndex, InstantSource clock) {
+    store.onRestored(start -> {
+      if (store.appliedIndex() > lastIndex) {
+        lines.accept(
+            Level.INFO,
+            "member %s: the new cluster started at revision %s in term %s"
+                .formatted(self, start.revision(), start.term()));
+        start
+            .warning(clock.instant())
+            .ifPresent(text -> lines.accept(Level.WARNING, "member " + self + ": " + text));
+      }
+    });
   }
 
   /** Sets the source of the followers' progress, once the node exists. */

@@ -12,6 +12,7 @@ import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.sessions.SessionLimits;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.InstantSource;
 import java.util.function.Consumer;
 
 /**
@@ -19,6 +20,7 @@ import java.util.function.Consumer;
  *
  * @param log the log settings; the member fills in the owner
  * @param leaseSeconds the TTL of this member's lease, 2 to 600
+ * @param clock the wall clock, which dates backups and gives a restored cluster its first term
  */
 @RecordBuilder
 public record MemberSettings(
@@ -32,7 +34,8 @@ public record MemberSettings(
     AutoCompaction compaction,
     ScrubLimits scrub,
     SessionLimits sessions,
-    int leaseSeconds)
+    int leaseSeconds,
+    InstantSource clock)
     implements MemberSettingsBuilder.With {
   /** The default memory quota is at most the heap size divided by this value. */
   private static final int MEMORY_QUOTA_HEAP_DIVISOR = 6;
@@ -111,7 +114,8 @@ public record MemberSettings(
         AutoCompaction.DEFAULT,
         ScrubLimits.DEFAULT,
         sessions.withBytesMax(Math.min(sessions.bytesMax(), 2 * waitingBytes)),
-        LEASE_SECONDS_DEFAULT);
+        LEASE_SECONDS_DEFAULT,
+        InstantSource.system());
   }
 
   /**

@@ -1,7 +1,6 @@
 package dev.balsa.internal.member;
 
 import dev.balsa.Member;
-import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Configuration.Address;
 import dev.balsa.core.Recovered;
@@ -87,7 +86,7 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
   /** Returns whether the log or a snapshot records a membership change since bootstrap. */
   public boolean hasChangedMembers() {
     Recovered recovered = log.recovered();
-    return recovered.configurations().stream().anyMatch(each -> !isRaise(each.configuration()))
+    return recovered.configurations().stream().anyMatch(each -> !isInitial(each.configuration()))
         || (recovered.snapshot() != null
             && !recovered
                 .snapshot()
@@ -96,9 +95,9 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
                 .equals(directory.bootstrap().voters()));
   }
 
-  private boolean isRaise(Configuration configuration) {
-    return configuration.level() > ClusterLevel.FIRST
-        && configuration.members().equals(directory.bootstrap().voters());
+  /** An upgrade and a restore also write configurations. */
+  private boolean isInitial(Configuration configuration) {
+    return configuration.members().equals(directory.bootstrap().voters());
   }
 
   /** Returns the configurations stored on this member, oldest first. */

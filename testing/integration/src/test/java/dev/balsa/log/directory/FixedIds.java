@@ -13,6 +13,12 @@ public final class FixedIds {
       throws IOException {
     AtomicLong ids = new AtomicLong(0x0123_4567_89ab_cdefL);
     return DataDirectory.open(
-        path, clusterId, 1, bootstrap, build.highestLevel(), ids::getAndIncrement);
+        path,
+        clusterId,
+        1,
+        bootstrap,
+        build.highestLevel(),
+        /* acceptsFenced= */ false,
+        ids::getAndIncrement);
   }
 }

@@ -1,0 +1,31 @@
+package dev.balsa.server.migration;
+
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.Seeds;
+import dev.balsa.testing.SystemTest;
+import java.nio.file.Path;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The output of every recovery is a valid input, and a valid source of repairs, for every other.
+ * See {@link RecoverySequence}.
+ */
+@SystemTest
+@Execution(CONCURRENT)
+class RecoverySequencesTest {
+  static LongStream seeds() {
+    return Seeds.take(Effort.choose(4, 12, 200));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void recoveryNeverGoesBackUnnoticed(long seed, @TempDir Path directory) {
+    RecoverySequence.run(seed, directory);
+  }
+}
