@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -81,18 +82,29 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
       Path directory, long clusterId, long memberId, Bootstrap bootstrap, int highestLevel)
       throws DataDirectoryException {
     return open(
-        directory, clusterId, memberId, bootstrap, highestLevel, new SecureRandom()::nextLong);
+        directory,
+        clusterId,
+        memberId,
+        bootstrap,
+        highestLevel,
+        /* acceptsFenced= */ false,
+        new SecureRandom()::nextLong);
   }
 
   /**
-   * Like {@link #open(Path, long, long, Bootstrap, int)}, but with the given source of random IDs.
+   * Like {@link #open(Path, long, long, Bootstrap, int)}, but also opens a fenced directory, and
+   * takes the source of random IDs.
+   *
+   * @param acceptsFenced whether to open a fenced directory. The caller must then call {@link
+   *     #recover} before the member runs
    */
-  static DataDirectory open(
+  public static DataDirectory open(
       Path directory,
       long clusterId,
       long memberId,
       Bootstrap bootstrap,
       int highestLevel,
+      boolean acceptsFenced,
       LongSupplier random)
       throws DataDirectoryException {
     try {
@@ -113,6 +125,7 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
                 succeeds ? MemberId.successor(memberId, random) : memberId,
                 succeeds ? Bootstrap.JOINING.withAliases(bootstrap.aliases()) : bootstrap,
                 highestLevel,
+                acceptsFenced,
                 random);
         opened = true;
         return new DataDirectory(real, lock, disk, identity, highestLevel);
@@ -231,7 +244,7 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
   }
 
   /**
-   * Fences this directory, so that it can never be opened again. Thread-safe.
+   * Fences this directory, so that its member never runs in this cluster again. Thread-safe.
    *
    * @throws IOException if an I/O error occurs
    */
@@ -240,7 +253,8 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
   }
 
   /**
-   * Moves this member to a new cluster that no other member belongs to. Thread-safe.
+   * Moves this member to a new cluster that no other member belongs to, and lifts a fence.
+   * Thread-safe.
    *
    * @param voters the initial voters; if this member is the only one, the {@link Bootstrap#id} is
    *     generated at the next start
@@ -301,8 +315,13 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
    * @throws IOException see {@link SegmentedLog#open}
    */
   public SegmentedLog openLog(LogSettings settings) throws IOException {
+    return openLog(settings, InstantSource.system());
+  }
+
+  /** Like {@link #openLog(LogSettings)}, with the given wall clock. */
+  public SegmentedLog openLog(LogSettings settings, InstantSource clock) throws IOException {
     LogSettings own = settings.withOwner(identity().directoryId());
-    RestoredStart.prepare(identityFile, disk, own, System.currentTimeMillis());
+    RestoredStart.prepare(identityFile, disk, own, clock.millis());
     SegmentedLog log = SegmentedLog.open(disk, own);
     boolean remembered = false;
     try {

@@ -13,13 +13,13 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.internal.member.MemberAssembly;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.kv.Commands;
+import dev.balsa.kv.StartingPoint;
 import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.backup.ImportDirectory;
 import dev.balsa.log.backup.LogBackup;
 import dev.balsa.log.backup.NewMember;
-import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.MemberId;
@@ -29,8 +29,8 @@ import dev.balsa.node.driver.SnapshotContent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -60,10 +60,11 @@ public final class NewCluster {
    * A store that was read from etcd. Its former members are unknown, and are not checked.
    *
    * @param directory the new member's directory, in which the store was built
+   * @param term the term of the cluster that the store came from, or 0 if it is unknown
    * @param request how to raise the revision
    */
   public record Imported(
-      ImportDirectory directory, StoreBuilder.Built store, RestoreRequest request)
+      ImportDirectory directory, StoreBuilder.Built store, long term, RestoreRequest request)
       implements Source {}
 
   /**
@@ -87,7 +88,8 @@ public final class NewCluster {
 
   /**
    * The data directory of a stopped member, which becomes the only voter. It keeps all its entries,
-   * including those that were never acknowledged.
+   * including those that were never acknowledged. The directory may be fenced, because a fence
+   * protects only the former cluster.
    *
    * @param formerName the name of the cluster that the directory belongs to
    * @param data the contents of the directory
@@ -96,10 +98,11 @@ public final class NewCluster {
     /**
      * Checks that there is something to recover.
      *
-     * @throws IllegalArgumentException if the member is still waiting to join its cluster
+     * @throws IllegalArgumentException if the member is still waiting to join its cluster, or its
+     *     log is empty, as it is if the member was started on a wiped disk
      */
     public Survivor {
-      if (data.members().isNone()) {
+      if (data.members().isNone() || data.lastIndex() == 0) {
         throw new IllegalArgumentException(
             "member "
                 + MemberId.number(data.identity().memberId())
@@ -133,22 +136,42 @@ public final class NewCluster {
     switch (source) {
       case Backup(LogBackup backup, long toIndex, RestoreRequest request) ->
           target.restore(backup, toIndex, List.of(restoreCommand(request)));
-      case Imported(ImportDirectory directory, StoreBuilder.Built store, RestoreRequest request) ->
+      case Imported imported ->
           target.beginWith(
-              directory,
-              SnapshotContent.of(store.snapshot())::writeTo,
-              store.files(),
-              store.view().stateHash(),
-              List.of(restoreCommand(request)));
+              imported.directory(),
+              SnapshotContent.of(imported.store().snapshot())::writeTo,
+              imported.store().files(),
+              imported.store().view().stateHash(),
+              imported.term(),
+              List.of(restoreCommand(imported.request())));
       case Salvaged salvaged ->
           target.beginWith(
               salvaged.directory(),
               SnapshotContent.of(salvaged.salvage().store().snapshot())::writeTo,
               salvaged.salvage().store().files(),
               salvaged.stateHash(),
+              salvaged.salvage().term(),
               salvaged.commands());
       case Survivor survivor -> recover(cluster.name(survivor.formerName()), target);
     }
+  }
+
+  /**
+   * Returns the lowest point at which a cluster can start from a source, if its members start after
+   * the given time. The revision of a log is not known until the members have replayed it.
+   */
+  public static StartingPoint lowestStart(Source source, Instant now) {
+    return switch (source) {
+      case Backup(LogBackup backup, long toIndex, RestoreRequest request) ->
+          StartingPoint.lowest(1, backup.term(), request, now);
+      case Imported imported ->
+          StartingPoint.lowest(
+              imported.store().view().revision(), imported.term(), imported.request(), now);
+      case Salvaged(ImportDirectory directory, Salvage salvage, RestoreRequest request) ->
+          StartingPoint.lowest(salvage.store().view().revision(), salvage.term(), request, now);
+      case Survivor(String formerName, DirectorySummary data) ->
+          StartingPoint.lowest(1, data.hardState().term(), new RestoreRequest(), now);
+    };
   }
 
   /** Uses the first level, which is valid wherever the restored log ends. */
@@ -234,15 +257,8 @@ public final class NewCluster {
 
   private static boolean hasOrigin(String address, long unformedId, MemberConfig cluster) {
     Member member = Member.of(1, address);
-    try {
-      Bytes reply =
-          new PeerCalls(cluster.network().security(), 0, cluster.part().build())
-              .call(member.host(), member.port(), PeerCalls.BOOTSTRAP_ID, 5 * PROBE_MILLIS);
-      return reply.length() == Long.BYTES
-          && Bootstrap.haveSameOrigin(unformedId, ByteBuffer.wrap(reply.toArray()).getLong());
-    } catch (IOException unknown) {
-      return false;
-    }
+    return new PeerCalls(cluster.network().security(), 0, cluster.part().build())
+        .hasOrigin(member.host(), member.port(), unformedId, 5 * PROBE_MILLIS);
   }
 
   /** Returns the level of a survivor, whose uncommitted entries are about to be committed. */
@@ -263,7 +279,8 @@ public final class NewCluster {
    */
   private static void recover(MemberConfig former, NewMember target) throws IOException {
     String address = former.member(target.member()).address();
-    try (DataDirectory directory = MemberAssembly.openDirectory(former, target.member());
+    try (DataDirectory directory =
+            MemberAssembly.openDirectory(former, target.member(), /* acceptsFenced= */ true);
         SegmentedLog log = MemberAssembly.openLog(directory, former)) {
       long self = directory.identity().memberId();
       long term = log.recovered().hardState().term() + 1;

@@ -58,6 +58,7 @@ import org.jspecify.annotations.Nullable;
  * @param lostParts the parts of the state, other than keys, that were in a damaged snapshot
  * @param machineCommands the commands for the state machines that follow their snapshot
  * @param appliedIndex the last entry that the state includes
+ * @param term the highest term of a readable entry
  * @param logProblem why entries after {@code appliedIndex} are or may be missing, or null if the
  *     state includes the entire log
  * @param voterAddresses the peer addresses of the former voters, if they are known
@@ -69,6 +70,7 @@ public record Salvage(
     Set<Part> lostParts,
     List<Bytes> machineCommands,
     long appliedIndex,
+    long term,
     @Nullable String logProblem,
     List<String> voterAddresses) {
 
@@ -139,6 +141,7 @@ public record Salvage(
           replay.lostParts(),
           replay.machineCommands,
           replay.appliedIndex,
+          Math.max(log.start().term(), replay.term),
           replay.problem == null && hasGap ? "the log is corrupt or incomplete" : replay.problem,
           voterAddresses(source));
     } catch (UncheckedIOException e) {
@@ -179,6 +182,7 @@ public record Salvage(
     boolean hasExactState;
     long appliedIndex;
     long readIndex;
+    long term;
     @Nullable String problem;
 
     Replay(StoreSalvage salvage) {
@@ -242,6 +246,7 @@ public record Salvage(
 
     void accept(Entry entry) {
       readIndex = entry.index();
+      term = Math.max(term, entry.term());
       if (!hasExactState) {
         problem = "the snapshot is damaged, so the outcome of the later entries is unknown";
       }
@@ -272,6 +277,7 @@ public record Salvage(
     }
 
     void skip(Entry entry) {
+      term = Math.max(term, entry.term());
       Bytes command =
           entry.kind() == EntryKind.COMMAND ? SessionCommand.innerCommand(entry.payload()) : null;
       if (command != null

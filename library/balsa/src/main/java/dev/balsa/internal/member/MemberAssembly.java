@@ -95,6 +95,7 @@ public record MemberAssembly(
         through = observing.between(through);
       }
       Store store = new Store(cluster.memberSettings().memory().tableSettings());
+      memberLog.logRestores(store, log.recovered().lastIndex(), cluster.memberSettings().clock());
       for (NodeObserver each : observers) {
         if (each instanceof CommandObserver commands) {
           store.observer(commands);
@@ -213,6 +214,12 @@ public record MemberAssembly(
   }
 
   public static DataDirectory openDirectory(MemberConfig cluster, long member) {
+    return openDirectory(cluster, member, /* acceptsFenced= */ false);
+  }
+
+  /** Like {@link #openDirectory(MemberConfig, long)}, but can open a fenced one for a recovery. */
+  public static DataDirectory openDirectory(
+      MemberConfig cluster, long member, boolean acceptsFenced) {
     Path path = cluster.directory();
     if (path == null) {
       throw new IllegalArgumentException(
@@ -224,7 +231,9 @@ public record MemberAssembly(
           cluster.clusterId(),
           member,
           cluster.bootstrap().withAliases(cluster.part().aliases()),
-          cluster.part().build().highestLevel());
+          cluster.part().build().highestLevel(),
+          acceptsFenced,
+          new SecureRandom()::nextLong);
     } catch (DataDirectoryException e) {
       throw startFailure(e);
     }
@@ -268,7 +277,7 @@ public record MemberAssembly(
   public static SegmentedLog openLog(DataDirectory directory, MemberConfig cluster) {
     Path path = cluster.directory();
     try {
-      return directory.openLog(cluster.memberSettings().log());
+      return directory.openLog(cluster.memberSettings().log(), cluster.memberSettings().clock());
     } catch (CorruptLogException e) {
       if (e.getCause() instanceof UnsupportedFormatException format) {
         throw new BalsaStartException(
