@@ -63,7 +63,8 @@ class BackupLevelTest {
 
   @Test
   void restoreRaisesTheLevelAtTheSameIndex() throws IOException {
-    assertThat(restore(3, TEST).configurations()).containsExactly(new ConfigurationAt(2, RESTORED));
+    assertThat(restore(3, TEST).configurations())
+        .containsExactly(new ConfigurationAt(2, RESTORED), new ConfigurationAt(3, RESTORED));
   }
 
   @Test
@@ -77,7 +78,7 @@ class BackupLevelTest {
     TestSnapshots.write(log, new SnapshotMeta(2, 1, FORMER), "state");
     Recovered restored = restore(3, TEST);
     assertThat(restored.snapshot()).isEqualTo(new SnapshotMeta(2, 1, RESTORED));
-    assertThat(restored.configurations()).isEmpty();
+    assertThat(restored.configurations()).containsExactly(new ConfigurationAt(3, RESTORED));
   }
 
   @Test

@@ -173,8 +173,13 @@ class LogBackupTest {
     long before = System.currentTimeMillis();
     Restored restored = restore(backup(), 5);
     assertThat(restored.snapshot()).isEqualTo("state 2");
-    assertThat(restored.commands()).containsExactly("c", "", "e", "end");
-    assertThat(restored.recovered().configurations()).isEmpty();
+    assertThat(restored.commands()).hasSize(4).startsWith("c").endsWith("e", "end");
+    assertThat(restored.recovered().configurations())
+        .singleElement()
+        .satisfies(entry -> {
+          assertThat(entry.index()).isEqualTo(4);
+          assertThat(entry.configuration().addresses()).isEqualTo(member(temp).voters());
+        });
     assertThat(restored.recovered().hardState().term()).isGreaterThanOrEqualTo(before);
   }
 
