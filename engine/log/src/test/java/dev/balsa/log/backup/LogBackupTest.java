@@ -241,6 +241,9 @@ class LogBackupTest {
   @Test
   void liveBackupContainsAllDurableEntries() throws Exception {
     Map<LogBackup, Long> durableBefore = new LinkedHashMap<>();
+    // The first backup may run before any later entry is written, and an empty log is rejected.
+    append(1, 1, "1");
+    log.sync();
     for (int round = 0; round < 6; round++) {
       FutureTask<LogBackup> backup = new FutureTask<>(this::backup);
       long durable = log.durableIndex();

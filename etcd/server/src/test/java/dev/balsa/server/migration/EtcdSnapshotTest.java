@@ -96,6 +96,7 @@ class EtcdSnapshotTest {
     Map<Bytes, Bytes> meta = bucket(expected, "meta");
     Stream.of("confState", "storageVersion", "term").map(Bytes::utf8).forEach(meta::remove);
     meta.put(Bytes.utf8("consistent_index"), Bytes.wrap(new byte[8]));
+    meta.put(EtcdSchema.BALSA_TERM, EtcdSchema.number(1));
     bucket(expected, "auth").putIfAbsent(Bytes.utf8("authEnabled"), Bytes.wrap(new byte[1]));
     for (var lease : bucket(expected, "lease").entrySet()) {
       StoredLease stored = StoredLease.parseFrom(lease.getValue().toArray());
