@@ -218,8 +218,8 @@ final class NewMemberArguments {
 
   /** Returns a message that describes the operator's next step. */
   String next(NewMember member) {
-    return ("The cluster will start at revision %s or higher. Check that no client has seen a"
-            + " higher one.%n"
+    return ("Unless other members are already running, the cluster will start at revision %s or"
+            + " higher. Check that no client has seen a higher one.%n"
             + "Member %s of %s is ready in %s.%s %s")
         .formatted(
             startRevisionMin,

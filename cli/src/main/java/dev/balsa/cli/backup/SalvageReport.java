@@ -43,10 +43,10 @@ final class SalvageReport {
     add("key", "restored but possibly deleted", losses.possiblyDeleted(), SalvageReport::quoted);
     add(
         "key",
-        "possibly stale",
+        "possibly stale or missing",
         stale.getOrDefault(true, List.of()),
         range -> quoted(range.from()));
-    add("range", "possibly stale", stale.getOrDefault(false, List.of()), SalvageReport::text);
+    add("range", "possibly stale or missing", stale.getOrDefault(false, List.of()), SalvageReport::text);
     if (salvage.staleRanges().contains(KeyRange.ALL)) {
       counts.add("Any key may be stale, even if it is not listed, because entries cannot be read.");
     }
@@ -80,11 +80,15 @@ final class SalvageReport {
 
   /** Returns the counts, followed by the first few keys. */
   String text() {
+    String damage = salvage.corruption() == null ? "" : salvage.corruption() + "\n";
     if (salvage.isComplete()) {
-      return "No loss was found.\n";
+      return damage
+          + "No loss was found. Writes that never reached this disk leave no trace, so check the"
+          + " latest one that you know of.\n";
     }
     StringBuilder text = new StringBuilder("The salvage is INCOMPLETE:\n");
     counts.forEach(line -> text.append("  ").append(line).append('\n'));
+    text.append(damage);
     int printed = file == null ? details.size() : Math.min(PRINTED_MAX, details.size());
     details.subList(0, printed).forEach(line -> text.append(line).append('\n'));
     if (printed < details.size()) {

@@ -1,5 +1,6 @@
 package dev.balsa.log.backup;
 
+import java.util.Optional;
 import dev.balsa.core.Entry;
 import dev.balsa.core.LogId;
 import dev.balsa.log.Disk;
@@ -39,12 +40,14 @@ public final class ReadableLog {
     List<String> names = disk.list();
     // A list also precedes its snapshot (rule F2), so it counts only if there is no other trace.
     boolean hasSnapshot = names.stream().anyMatch(SnapshotHeader::isSnapshot);
-    this.start =
+    Optional<LogId> named =
         names.stream()
             .filter(hasSnapshot ? SnapshotHeader::isSnapshot : FileList::isList)
             .max(Comparator.naturalOrder())
-            .map(SnapshotHeader::lastEntry)
-            .orElse(LogId.ORIGIN);
+            .map(SnapshotHeader::lastEntry);
+    // State files prove that there was a snapshot, which covered at least the start of the log.
+    boolean isLost = named.isEmpty() && names.stream().anyMatch(ListedFile::isStateFile);
+    this.start = isLost ? scanner.verify().start() : named.orElse(LogId.ORIGIN);
   }
 
   /** Returns the last entry of the snapshot, or the origin if there is no trace of one. */

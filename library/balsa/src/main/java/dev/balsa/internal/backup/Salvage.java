@@ -61,6 +61,7 @@ import org.jspecify.annotations.Nullable;
  * @param term the highest term of a readable entry
  * @param logProblem why entries after {@code appliedIndex} are or may be missing, or null if the
  *     state includes the entire log
+ * @param corruption describes the first damage in the log or the snapshot; null if there is none
  * @param voterAddresses the peer addresses of the former voters, if they are known
  */
 public record Salvage(
@@ -72,6 +73,7 @@ public record Salvage(
     long appliedIndex,
     long term,
     @Nullable String logProblem,
+    @Nullable String corruption,
     List<String> voterAddresses) {
 
   /** A part of the state that is lost as a whole or not at all. */
@@ -114,12 +116,11 @@ public record Salvage(
       long batchBytesMax = Runtime.getRuntime().maxMemory() / 8;
       replay.salvage.rebuildIndexes(new StoreBuilder(settings, target.files()), batchBytesMax);
       boolean hasGap = log.readEntries(start, replay::accept);
+      LogItem.Corruption corruption = firstCorruption(source);
       String recorded = LogBackup.recorded(source, "lastIndex");
       if (recorded.matches("[0-9]{1,18}")) {
         // A backup records where its log ends, and may have copied a later write in part.
-        hasGap =
-            replay.readIndex < Long.parseLong(recorded)
-                || (hasGap && !LogScanner.of(source).verify().isIntact());
+        hasGap = replay.readIndex < Long.parseLong(recorded) || (hasGap && corruption != null);
       }
       StoreBuilder builder = new StoreBuilder(settings, target.files());
       ReadableCopy.Losses losses = replay.salvage.copy(builder, batchBytesMax);
@@ -129,7 +130,12 @@ public record Salvage(
       }
       StoreBuilder.Built built = builder.build();
       if (replay.appliedIndex == 0 || (!replay.salvage.hasHead() && built.view().keyCount() == 0)) {
-        throw nothingToSalvage(source);
+        FileFormats.check(source, Build.current().highestLevel());
+        if (corruption != null) {
+          throw corruption.toException();
+        }
+        throw new IllegalArgumentException(
+            source + " has neither a snapshot nor the first entry of a log");
       }
       if (replay.problem != null || hasGap) {
         log.readEntriesAfter(replay.appliedIndex, replay::skip);
@@ -143,21 +149,23 @@ public record Salvage(
           replay.appliedIndex,
           Math.max(log.start().term(), replay.term),
           replay.problem == null && hasGap ? "the log is corrupt or incomplete" : replay.problem,
+          corruption == null
+              ? null
+              : "%s is damaged at byte %s: %s."
+                  .formatted(corruption.file(), corruption.offset(), corruption.reason()),
           voterAddresses(source));
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());
     }
   }
 
-  private static IOException nothingToSalvage(Path source) throws IOException {
-    FileFormats.check(source, Build.current().highestLevel());
+  private static LogItem.@Nullable Corruption firstCorruption(Path source) throws IOException {
     for (LogItem finding : LogScanner.of(source).verify().findings()) {
       if (finding instanceof LogItem.Corruption corruption) {
-        return corruption.toException();
+        return corruption;
       }
     }
-    throw new IllegalArgumentException(
-        source + " has neither a snapshot nor the first entry of a log");
+    return null;
   }
 
   private static List<String> voterAddresses(Path source) throws IOException {
