@@ -121,7 +121,7 @@ class TlsPeersTest {
 
   @Test
   void callerWithoutCertificateCanOnlyConfirmTheOrigin() throws IOException {
-    try (Node _ = one(ca.member(1))) {
+    try (Node one = one(ca.member(1))) {
       String host = members.address(1).getHostString();
       int port = members.address(1).getPort();
       int millis = Members.MINUTE_MILLIS;
@@ -138,6 +138,7 @@ class TlsPeersTest {
       }
       assertThatThrownBy(() -> stranger.call(host, port, PeerCalls.BOOTSTRAP_ID, millis))
           .isInstanceOf(IOException.class);
+      one.awaitRejection(Direction.INBOUND, false, RejectionReason.NOT_TRUSTED);
     }
   }
 
