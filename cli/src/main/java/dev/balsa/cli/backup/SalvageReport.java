@@ -46,7 +46,11 @@ final class SalvageReport {
         "possibly stale or missing",
         stale.getOrDefault(true, List.of()),
         range -> quoted(range.from()));
-    add("range", "possibly stale or missing", stale.getOrDefault(false, List.of()), SalvageReport::text);
+    add(
+        "range",
+        "possibly stale or missing",
+        stale.getOrDefault(false, List.of()),
+        SalvageReport::text);
     if (salvage.staleRanges().contains(KeyRange.ALL)) {
       counts.add("Any key may be stale, even if it is not listed, because entries cannot be read.");
     }

@@ -120,7 +120,11 @@ class SalvageTest {
   void stopsAtCorruptEntryAndSaysSo() throws IOException {
     damage("backup", ".segment", "FIRST");
     assertThat(salvage("backup", "--force").out())
-        .contains("No entry after", "log is corrupt", ".segment is damaged at byte", "Any key may be stale")
+        .contains(
+            "No entry after",
+            "log is corrupt",
+            ".segment is damaged at byte",
+            "Any key may be stale")
         .containsPattern("key possibly stale or missing: .*kept");
     try (EmbeddedMember restored = cluster.directory(directory.resolve("new")).start(1)) {
       assertThat(restored.machine(Sum.class).apply(1000L)).isEqualTo(1011);

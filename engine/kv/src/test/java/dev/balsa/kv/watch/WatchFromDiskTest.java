@@ -2,13 +2,13 @@ package dev.balsa.kv.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.kv.table.Marks;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.table.BlockCache;
+import dev.balsa.kv.table.Marks;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.kv.watch.WatchRequest.Option;
 import dev.balsa.log.files.CorruptFileException;
@@ -108,7 +108,8 @@ class WatchFromDiskTest {
   private void flipTables() {
     for (String name : member.tables.files.list().names()) {
       byte[] table = member.tables.files.bytes(name);
-      table[Marks.positions(name, table).nextClearBit(0)] ^= (byte) (name.startsWith("changes") ? 1 : 0);
+      table[Marks.positions(name, table).nextClearBit(0)] ^=
+          (byte) (name.startsWith("changes") ? 1 : 0);
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.balsa.log.backup;
 
-import java.util.Optional;
 import dev.balsa.core.Entry;
 import dev.balsa.core.LogId;
 import dev.balsa.log.Disk;
@@ -15,6 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

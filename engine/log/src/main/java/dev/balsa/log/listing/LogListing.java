@@ -1,6 +1,5 @@
 package dev.balsa.log.listing;
 
-import dev.balsa.log.segments.BatchFrame;
 import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.core.SnapshotMeta;
@@ -8,6 +7,7 @@ import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.Sectors;
 import dev.balsa.log.UnsupportedFormatException;
+import dev.balsa.log.segments.BatchFrame;
 import dev.balsa.log.segments.LogRecord;
 import dev.balsa.log.segments.LogWalk;
 import dev.balsa.log.segments.RecordScan;
