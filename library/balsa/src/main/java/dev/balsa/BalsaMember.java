@@ -72,8 +72,8 @@ public interface BalsaMember extends Balsa {
    * @throws IllegalArgumentException if the ID or the address is invalid
    * @throws RejectedException if the member is already a voter, there is no leader, or the change
    *     would endanger the quorum
-   * @throws UnknownOutcomeException if the change is not complete within a minute, the leader
-   *     fails, or the thread is interrupted
+   * @throws UnknownOutcomeException if the change is not complete within a minute, or the thread is
+   *     interrupted
    */
   void addVoter(long id, String address);
 
@@ -86,8 +86,8 @@ public interface BalsaMember extends Balsa {
    * @throws IllegalArgumentException if the ID or the address is invalid
    * @throws RejectedException if the member is already a learner, there is no leader, or the change
    *     would endanger the quorum
-   * @throws UnknownOutcomeException if the change is not complete within a minute, the leader
-   *     fails, or the thread is interrupted
+   * @throws UnknownOutcomeException if the change is not complete within a minute, or the thread is
+   *     interrupted
    */
   void addLearner(long id, String address);
 
@@ -99,8 +99,8 @@ public interface BalsaMember extends Balsa {
    * @throws IllegalArgumentException if the ID is invalid
    * @throws RejectedException if there is no such member, there is no leader, or the change would
    *     endanger the quorum
-   * @throws UnknownOutcomeException if the change is not complete within a minute, the leader
-   *     fails, or the thread is interrupted
+   * @throws UnknownOutcomeException if the change is not complete within a minute, or the thread is
+   *     interrupted
    */
   void removeMember(long id);
 

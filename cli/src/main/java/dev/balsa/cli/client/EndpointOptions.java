@@ -63,8 +63,8 @@ public final class EndpointOptions {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "Request timeout (default: ${DEFAULT-VALUE}).")
-  private double timeoutSeconds = 10;
+      description = "Request timeout (default: 10, or 300 for a change of the members).")
+  private @Nullable Double timeoutSeconds;
 
   @Mixin private ClientTlsArguments security = new ClientTlsArguments();
 
@@ -174,6 +174,13 @@ public final class EndpointOptions {
   }
 
   Duration timeout() {
+    return timeoutOr(Duration.ofSeconds(10));
+  }
+
+  Duration timeoutOr(Duration standard) {
+    if (timeoutSeconds == null) {
+      return standard;
+    }
     if (!(timeoutSeconds >= 0.001 && timeoutSeconds <= 3600)) {
       throw new IllegalArgumentException(
           "--timeout is " + timeoutSeconds + "; it must be from 0.001 to 3600 seconds");

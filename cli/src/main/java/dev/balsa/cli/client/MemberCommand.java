@@ -1,5 +1,7 @@
 package dev.balsa.cli.client;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import com.google.protobuf.Message;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.output.TextTable;
@@ -17,6 +19,12 @@ import dev.balsa.etcd.client.Rpc;
 import dev.balsa.server.ExitCode;
 import dev.balsa.server.transport.AdminJson;
 import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,11 +39,12 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Lists, adds, promotes, replaces, moves and removes members.",
-      "Each command waits until its change is complete, but no longer than --timeout or a minute. "
+      "Each command waits until its change is complete, but no longer than --timeout. "
           + "A new member becomes a voter once it has caught up. While the command waits, start the "
           + "new member with 'balsa etcd --initial-cluster-state existing', or with "
           + "MemberBuilder.join() if it is embedded. A server that takes the ID of a removed member "
-          + "also needs --rejoin."
+          + "also needs --rejoin, and joins after ten election timeouts.",
+      "MEMBER is a member's number, its name, or its ID as etcdctl prints it."
     },
     synopsisSubcommandLabel = "COMMAND",
     footer = {
@@ -46,7 +55,7 @@ import picocli.CommandLine.Spec;
       "  balsa member add 4 10.0.0.4:2380 --learner   # add a non-voting member",
       "  balsa member promote 4                       # make the learner a voter",
       "  balsa member replace 3 5 10.0.0.5:2380       # replace member 3 with 5",
-      "  balsa member remove 3                        # remove and stop member 3",
+      "  balsa member remove m3                       # remove and stop the member m3",
       "  balsa member move 2 10.0.0.9:2380            # change a member's address",
       "",
       "A change that would lose quorum is rejected. Exit codes: 1 rejected, 7 no "
@@ -57,6 +66,11 @@ public final class MemberCommand {
 
   /** Options shared by all subcommands. */
   static final class Common {
+    /** Enough for a new member to start and to copy a store of several GiB. */
+    private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(5);
+
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
+
     @Mixin private EndpointOptions endpoints;
 
     @Option(names = "--json", description = "Print the members as one JSON object.")
@@ -68,7 +82,8 @@ public final class MemberCommand {
       }
     }
 
-    <Q extends Message> int change(CommandSpec spec, Rpc<Q, Membership> rpc, Q request) {
+    <Q extends Message> int change(
+        CommandSpec spec, Rpc<Q, Membership> rpc, Function<MemberNames, Q> request) {
       PrintWriter err = spec.commandLine().getErr();
       Thread shutdownHook =
           new Thread(
@@ -81,7 +96,10 @@ public final class MemberCommand {
               "shutdownHook");
       Runtime.getRuntime().addShutdownHook(shutdownHook);
       try (EtcdClient client = endpoints.client()) {
-        return print(spec, client.call(rpc, request));
+        MemberNames names = MemberNames.read(client, endpoints.timeout());
+        CompletableFuture<Membership> change =
+            client.callAsync(rpc, request.apply(names), endpoints.timeoutOr(CHANGE_TIMEOUT));
+        return print(spec, await(change, () -> awaited(client, names), err));
       } catch (ClientException.Unknown unknown) {
         throw new Failure(
             ExitCode.UNKNOWN,
@@ -93,6 +111,44 @@ public final class MemberCommand {
       } finally {
         remove(shutdownHook);
       }
+    }
+
+    /** Waits for a change, and prints what it waits for whenever that changes. */
+    private static Membership await(
+        CompletableFuture<Membership> change, Supplier<String> awaited, PrintWriter err) {
+      for (String printed = ""; ; ) {
+        try {
+          return change.copy().orTimeout(PROGRESS_INTERVAL.toMillis(), MILLISECONDS).join();
+        } catch (CompletionException e) {
+          if (e.getCause() instanceof RuntimeException failure) {
+            throw failure;
+          }
+        }
+        String now = awaited.get();
+        if (!now.equals(printed) && !change.isDone()) {
+          err.println("Waiting for " + now + ".");
+          err.flush();
+        }
+        printed = now;
+      }
+    }
+
+    private static String awaited(EtcdClient client, MemberNames names) {
+      Membership now;
+      try {
+        now = client.call(AdminRpc.MEMBERS, MembersRequest.getDefaultInstance(), PROGRESS_INTERVAL);
+      } catch (ClientException silent) {
+        return "the cluster to respond";
+      }
+      List<String> behind =
+          now.getMembersList().stream()
+              .filter(member -> member.getKind().equals("catching-up"))
+              .map(names::describe)
+              .toList();
+      if (!behind.isEmpty()) {
+        return String.join(" and ", behind) + " to start and catch up";
+      }
+      return now.getChanging() ? "a majority to commit the change" : "a leader to start the change";
     }
 
     private int print(CommandSpec spec, Membership membership) {
@@ -163,7 +219,12 @@ public final class MemberCommand {
     return common.change(
         spec,
         AdminRpc.ADD_MEMBER,
-        AddMemberRequest.newBuilder().setId(id).setAddress(address).setLearner(learner).build());
+        _ ->
+            AddMemberRequest.newBuilder()
+                .setId(id)
+                .setAddress(address)
+                .setLearner(learner)
+                .build());
   }
 
   @Command(
@@ -178,13 +239,12 @@ public final class MemberCommand {
       })
   int promote(
       @Mixin Common common,
-      @Parameters(
-              paramLabel = "ID",
-              converter = MemberNumber.class,
-              description = "ID of the learner.")
-          long id) {
+      @Parameters(paramLabel = "MEMBER", description = "Number, name or etcd ID of the learner.")
+          String member) {
     return common.change(
-        spec, AdminRpc.PROMOTE_MEMBER, PromoteMemberRequest.newBuilder().setId(id).build());
+        spec,
+        AdminRpc.PROMOTE_MEMBER,
+        names -> PromoteMemberRequest.newBuilder().setId(names.number(member)).build());
   }
 
   @Command(
@@ -199,13 +259,12 @@ public final class MemberCommand {
       })
   int remove(
       @Mixin Common common,
-      @Parameters(
-              paramLabel = "ID",
-              converter = MemberNumber.class,
-              description = "ID of the member.")
-          long id) {
+      @Parameters(paramLabel = "MEMBER", description = "Number, name or etcd ID of the member.")
+          String member) {
     return common.change(
-        spec, AdminRpc.REMOVE_MEMBER, RemoveMemberRequest.newBuilder().setId(id).build());
+        spec,
+        AdminRpc.REMOVE_MEMBER,
+        names -> RemoveMemberRequest.newBuilder().setId(names.number(member)).build());
   }
 
   @Command(
@@ -222,9 +281,9 @@ public final class MemberCommand {
       @Mixin Common common,
       @Parameters(
               paramLabel = "OLD",
-              converter = MemberNumber.class,
-              description = "ID of the member to remove; it does not have to be running.")
-          long id,
+              description =
+                  "Number, name or etcd ID of the member to remove; it does not have to be running.")
+          String member,
       @Parameters(paramLabel = "NEW", description = "ID of the new member; must not be in use.")
           long by,
       @Parameters(paramLabel = "HOST:PORT", description = "Peer address of the new member.")
@@ -232,7 +291,12 @@ public final class MemberCommand {
     return common.change(
         spec,
         AdminRpc.REPLACE_MEMBER,
-        ReplaceMemberRequest.newBuilder().setId(id).setBy(by).setAddress(address).build());
+        names ->
+            ReplaceMemberRequest.newBuilder()
+                .setId(names.number(member))
+                .setBy(by)
+                .setAddress(address)
+                .build());
   }
 
   @Command(
@@ -247,15 +311,13 @@ public final class MemberCommand {
       })
   int move(
       @Mixin Common common,
-      @Parameters(
-              paramLabel = "ID",
-              converter = MemberNumber.class,
-              description = "ID of the member.")
-          long id,
+      @Parameters(paramLabel = "MEMBER", description = "Number, name or etcd ID of the member.")
+          String member,
       @Parameters(paramLabel = "HOST:PORT", description = "New peer address.") String address) {
     return common.change(
         spec,
         AdminRpc.MOVE_MEMBER,
-        MoveMemberRequest.newBuilder().setId(id).setAddress(address).build());
+        names ->
+            MoveMemberRequest.newBuilder().setId(names.number(member)).setAddress(address).build());
   }
 }

@@ -4,8 +4,10 @@ import dev.balsa.core.json.JsonWriter;
 import dev.balsa.etcd.admin.TransferLeadershipRequest;
 import dev.balsa.etcd.client.AdminRpc;
 import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.ExitCode;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,6 +26,7 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  balsa transfer     # to the most up-to-date voter",
       "  balsa transfer 2",
+      "  balsa transfer m2",
       "",
       "If the target does not take over within an election timeout, the current leader "
           + "continues. Exit codes: 1 rejected, 7 no leader, 8 outcome unknown."
@@ -36,16 +39,17 @@ public final class TransferCommand implements Callable<Integer> {
   private boolean json;
 
   @Parameters(
-      paramLabel = "ID",
+      paramLabel = "MEMBER",
       arity = "0..1",
-      converter = MemberNumber.class,
-      description = "ID of the new leader (default: the most up-to-date voter).")
-  private long to;
+      description =
+          "Number, name or etcd ID of the new leader (default: the most up-to-date voter).")
+  private @Nullable String member;
 
   @Override
   public Integer call() {
     long leader;
     try (EtcdClient client = endpoints.client()) {
+      long to = member == null ? 0 : MemberNames.read(client, endpoints.timeout()).number(member);
       var request = TransferLeadershipRequest.newBuilder().setTo(to).build();
       leader = client.call(AdminRpc.TRANSFER_LEADERSHIP, request).getLeader();
     }
@@ -54,7 +58,9 @@ public final class TransferCommand implements Callable<Integer> {
         .println(
             json
                 ? new JsonWriter().number("leader", leader).end()
-                : "Member " + leader + " is now the leader.");
+                : "Member "
+                    + (member == null ? MemberId.text(leader) : member)
+                    + " is now the leader.");
     return ExitCode.DONE.number();
   }
 }

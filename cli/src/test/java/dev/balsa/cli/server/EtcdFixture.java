@@ -11,6 +11,7 @@ import dev.balsa.etcd.rpc.MemberAddRequest;
 import dev.balsa.etcd.rpc.MemberListRequest;
 import dev.balsa.etcd.rpc.StatusRequest;
 import dev.balsa.etcd.rpc.StatusResponse;
+import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.server.Server;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
@@ -105,6 +106,10 @@ final class EtcdFixture implements AutoCloseable {
 
   private Running running() {
     return Objects.requireNonNull(running);
+  }
+
+  EmbeddedMember member() {
+    return running().server().member();
   }
 
   EtcdClient grpc() {

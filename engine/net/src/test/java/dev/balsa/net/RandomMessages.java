@@ -14,8 +14,10 @@ import dev.balsa.core.Message.TimeoutNow;
 import dev.balsa.core.Rejection;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.disk.ByteRange;
+import dev.balsa.node.ChangeRequest;
 import dev.balsa.node.Divergence;
 import dev.balsa.node.PeerMessage;
+import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.StateHash;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,15 +73,19 @@ public final class RandomMessages {
       case 16 ->
           new PeerMessage.ForwardedChange(
               random.nextLong(),
-              List.of(PeerMessage.ForwardedChange.Kind.values()).get(random.nextInt(5)),
-              member(),
-              "höst:" + size(),
+              new ChangeRequest(
+                  List.of(ChangeRequest.Kind.values()).get(random.nextInt(8)),
+                  member(),
+                  "höst:" + size(),
+                  count()),
+              count(),
               count(),
               random.nextInt(128));
       case 17 ->
           new PeerMessage.ForwardedChangeResponse(
               random.nextLong(),
               List.of(PeerMessage.ForwardedChangeResponse.Outcome.values()).get(random.nextInt(4)),
+              bool() ? null : List.of(NotDone.Obstacle.values()).get(random.nextInt(5)),
               bool() ? "" : "reason " + count());
       case 18 -> new PeerMessage.RepairRequest(count(), bytes());
       case 19 -> new PeerMessage.RepairResponse(bool(), bytes(), bytes());

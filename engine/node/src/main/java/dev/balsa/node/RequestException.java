@@ -52,34 +52,49 @@ public abstract sealed class RequestException extends RuntimeException {
       STOPPED
     }
 
-    /** The risk for which the leader rejected a membership change. */
-    public enum Risk {
+    /**
+     * What kept the leader from making a membership change. The order is part of the wire format.
+     */
+    public enum Obstacle {
       /** No majority of the new voters is reachable. */
       QUORUM_LOSS,
       /** A single copy of the data would remain. */
-      SINGLE_COPY
+      SINGLE_COPY,
+      /** The change would have to wait for a voter that another change has added. */
+      VOTER_NOT_STARTED,
+      /** The learner to promote has not caught up. */
+      LEARNER_BEHIND,
+      /** The leader is to be removed, and no other voter has taken over. */
+      NO_SUCCESSOR;
+
+      /** Returns whether the obstacle often disappears within an election timeout. */
+      public boolean mayPass() {
+        return this != QUORUM_LOSS && this != SINGLE_COPY;
+      }
     }
 
     private final Reason reason;
-    private final @Nullable Risk risk;
+    private final @Nullable Obstacle obstacle;
 
     /** Creates an exception with the given reason and message. */
     public NotDone(Reason reason, String message) {
       super(message);
       this.reason = reason;
-      this.risk = null;
+      this.obstacle = null;
     }
 
-    /** Creates an exception for an unsafe membership change. */
-    public NotDone(Risk risk, String message) {
+    /** Creates an exception for a membership change that the leader has rejected. */
+    public NotDone(Obstacle obstacle, String message) {
       super(message);
       this.reason = Reason.REJECTED;
-      this.risk = risk;
+      this.obstacle = obstacle;
     }
 
-    /** Returns the risk if an unsafe membership change was rejected, or else null. */
-    public @Nullable Risk risk() {
-      return risk;
+    /**
+     * Returns the obstacle if one has caused the rejection of a membership change, or else null.
+     */
+    public @Nullable Obstacle obstacle() {
+      return obstacle;
     }
 
     /** Returns the reason that the request was not done. */

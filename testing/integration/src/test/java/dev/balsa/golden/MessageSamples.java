@@ -10,6 +10,7 @@ import dev.balsa.core.Message;
 import dev.balsa.core.Rejection;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.disk.ByteRange;
+import dev.balsa.node.ChangeRequest;
 import dev.balsa.node.Divergence;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.PeerMessage.Consensus;
@@ -24,6 +25,7 @@ import dev.balsa.node.PeerMessage.SnapshotChunkResponse;
 import dev.balsa.node.PeerMessage.SnapshotRequest;
 import dev.balsa.node.PeerMessage.SnapshotSizes;
 import dev.balsa.node.PeerMessage.StateDiffers;
+import dev.balsa.node.RequestException.NotDone.Obstacle;
 import dev.balsa.node.StateHash;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,11 +62,19 @@ final class MessageSamples {
     all.put(
         "ForwardedReadResponse NOT_LEADER",
         new ForwardedReadResponse(1, Rejection.NOT_LEADER, 0, 3, 4));
-    for (ForwardedChange.Kind kind : ForwardedChange.Kind.values()) {
-      all.put("ForwardedChange " + kind, new ForwardedChange(1, kind, 2, "a:2380", 3, 4));
+    for (ChangeRequest.Kind kind : ChangeRequest.Kind.values()) {
+      all.put(
+          "ForwardedChange " + kind,
+          new ForwardedChange(1, new ChangeRequest(kind, 2, "a:2380", 5), 3, 6, 4));
     }
     for (ForwardedChangeResponse.Outcome outcome : ForwardedChangeResponse.Outcome.values()) {
-      all.put("ForwardedChangeResponse " + outcome, new ForwardedChangeResponse(1, outcome, "é"));
+      all.put(
+          "ForwardedChangeResponse " + outcome, new ForwardedChangeResponse(1, outcome, null, "é"));
+    }
+    for (Obstacle obstacle : Obstacle.values()) {
+      all.put(
+          "ForwardedChangeResponse " + obstacle,
+          new ForwardedChangeResponse(1, ForwardedChangeResponse.Outcome.RETRY, obstacle, ""));
     }
     Configuration joint =
         new Configuration(

@@ -28,7 +28,6 @@ import dev.balsa.node.admission.Hello;
 import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.node.sessions.SessionCommand;
 import dev.balsa.server.cluster.CallSamples;
-import dev.balsa.server.cluster.ClusterChange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -105,7 +104,7 @@ final class WireTest {
     assertThat(
             Kinds.withoutSample(values(calls(level)), CallSamples.TYPES.toArray(Class<?>[]::new)))
         .as("only a replacement is never forwarded")
-        .containsExactly(Kinds.name(ClusterChange.Kind.REPLACE));
+        .isEmpty();
   }
 
   private static void check(GoldenFile file, List<Sample> samples) throws Exception {

@@ -9,7 +9,6 @@ import dev.balsa.MemberStatus.Role;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RejectedException.Reason;
 import dev.balsa.exception.RequestFailedException;
-import dev.balsa.exception.UnknownOutcomeException;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -103,12 +102,12 @@ class MemberOperationsTest {
   }
 
   @Test
-  void requestToAFrozenLeaderHasAnUnknownOutcome() {
+  void requestToAFrozenLeaderContinuesWithTheNextOne() {
     member.counter("hits").add(1);
     cluster.pause(leader);
 
-    assertThatThrownBy(() -> member.transferLeadership(other))
-        .isInstanceOf(UnknownOutcomeException.class);
+    member.transferLeadership(other);
+    assertThat(cluster.leader()).isEqualTo(other);
   }
 
   @Test

@@ -70,7 +70,7 @@ public class MessageCodecTest {
   @Test
   void unknownRejectionFailsAndUnknownOutcomeIsUnknown() throws WireFormatException {
     byte[] rejected = encode(new ForwardedReadResponse(1, Rejection.UNREADABLE, 0, 2, 3));
-    byte[] unknown = encode(new ForwardedChangeResponse(1, Outcome.UNKNOWN, "why"));
+    byte[] unknown = encode(new ForwardedChangeResponse(1, Outcome.UNKNOWN, null, "why"));
     for (byte[] known : List.of(rejected, unknown)) {
       byte[] later = known.clone();
       later[1 + Long.BYTES] = 99;

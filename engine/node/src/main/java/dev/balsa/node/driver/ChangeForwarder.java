@@ -1,166 +1,332 @@
 package dev.balsa.node.driver;
 
-import dev.balsa.core.Configuration;
+import dev.balsa.core.CoreStatus;
 import dev.balsa.core.HardState;
-import dev.balsa.core.MembershipTarget;
 import dev.balsa.core.RoleName;
-import dev.balsa.log.directory.MemberId;
+import dev.balsa.node.ChangeRequest;
+import dev.balsa.node.ChangeRequest.Kind;
 import dev.balsa.node.MembershipView;
-import dev.balsa.node.NodeStatus;
+import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage.ForwardedChange;
 import dev.balsa.node.PeerMessage.ForwardedChangeResponse;
-import dev.balsa.node.PeerMessage.ForwardedChangeResponse.Outcome;
+import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
+import dev.balsa.node.RequestException.Unknown;
 import dev.balsa.node.Transport;
+import dev.balsa.node.turns.NodeRequest;
+import dev.balsa.node.turns.RequestErrors;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards single-member changes and leadership transfers to the leader, and executes them there.
- * Members are identified by number, so a request also applies to a member that has rejoined with a
- * new data directory. Thread-safe.
+ * Takes the {@linkplain ChangeRequest requests} of this member's clients to the {@link LeaderRules}
+ * of the current leader, and follows each until it is complete. Confined to the consensus loop. See
+ * docs/design/membership.md#reaching-the-leader.
  */
-public final class ChangeForwarder {
-  private record Pending(long leader, CompletableFuture<ForwardedChangeResponse> response) {}
+final class ChangeForwarder {
+  /*
+   * This member's own configuration shows whether a change has been made, so a request survives the
+   * loss of a response or of the leader. A request can be repeated safely, because each attempt names
+   * the configuration that it was meant for, and at most one of them can find that one unchanged.
+   *
+   * Futures are completed here rather than by the applier, which stops when this member is removed.
+   */
 
-  private final RaftNode node;
-  private final RequestIntake requests;
+  /** How many election timeouts to try until a leader starts a change: enough for split votes. */
+  private static final int START_TIMEOUTS = 5;
+
+  private static final long MILLI = 1_000_000;
+  private static final String CHECK = "; check the result in the member list";
+
+  private final NodeSettings settings;
   private final Transport transport;
   private final LongSupplier ids;
-  private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
+  private final BiConsumer<Long, ForwardedChange> sender;
+  private final List<Open> all = new ArrayList<>();
 
-  ChangeForwarder(RaftNode node, RequestIntake requests, Transport transport, LongSupplier ids) {
-    this.requests = requests;
-    this.node = node;
-    this.transport = transport;
-    this.ids = ids;
+  private static final class Open {
+    final NodeRequest.Change request;
+
+    /** The attempts that may have started the change. */
+    final Set<Long> unresolved = new HashSet<>();
+
+    /** The leader whose response to the last attempt is awaited, or NONE. */
+    long sentTo = HardState.NONE;
+
+    long sentTerm;
+    long lastId;
+    long knownIndex;
+
+    /** The commit index at the first attempt, which a learner must reach to count as caught up. */
+    long firstCommitIndex;
+
+    /** Whether the configuration of the last attempt lacked the change. */
+    boolean wasMissing;
+
+    /** Whether the last committed configuration includes the change. */
+    boolean hasStarted;
+
+    /** Whether a leader has reported that the change is complete. */
+    boolean isConfirmed;
+
+    /** When to stop waiting for an obstacle to pass. */
+    long patienceNanos = Long.MAX_VALUE;
+
+    long retryNanos = Long.MIN_VALUE;
+    long giveUpNanos;
+    NotDone obstacle = new NotDone(NotDone.Reason.NO_LEADER, "no leader is reachable");
+
+    Open(NodeRequest.Change request, long giveUpNanos) {
+      this.request = request;
+      this.giveUpNanos = giveUpNanos;
+    }
+
+    boolean mayHaveStarted() {
+      return hasStarted || !unresolved.isEmpty();
+    }
+
+    boolean needsAttempt() {
+      return !hasStarted && !isConfirmed && sentTo == HardState.NONE;
+    }
+
+    /** Returns the exception for a request that ends because of the last obstacle. */
+    RequestException failure() {
+      return mayHaveStarted() ? new Unknown(obstacle.getMessage() + CHECK) : obstacle;
+    }
   }
 
   /**
-   * Sends a request to the current leader, at most once.
+   * Creates a forwarder.
    *
-   * @param address the member's address, or an empty string if the request does not add it
-   * @return a future that completes on an internal thread. Messages can be lost, so the caller must
-   *     limit its wait and then cancel the future
+   * @param sender sends a request to a leader, which may be this member
    */
-  public CompletableFuture<ForwardedChangeResponse> submit(
-      ForwardedChange.Kind kind, long member, String address) {
-    NodeStatus status = node.status();
-    long knownIndex = Math.max(status.commitIndex(), status.members().index());
-    var request = new ForwardedChange(ids.getAsLong(), kind, member, address, knownIndex, 0);
-    long leader = status.leader();
-    if (status.role() == RoleName.LEADER || status.phase() != NodeStatus.Phase.RUNNING) {
-      return execute(request);
-    }
-    if (leader == HardState.NONE || !transport.isConnected(leader)) {
-      return CompletableFuture.completedFuture(
-          new ForwardedChangeResponse(request.id(), Outcome.RETRY, "no leader is reachable"));
-    }
-    CompletableFuture<ForwardedChangeResponse> response = new CompletableFuture<>();
-    pending.put(request.id(), new Pending(leader, response));
-    var unused = response.whenComplete((result, failure) -> pending.remove(request.id()));
-    transport.send(leader, request);
-    return response;
+  ChangeForwarder(
+      NodeSettings settings,
+      Transport transport,
+      LongSupplier ids,
+      BiConsumer<Long, ForwardedChange> sender) {
+    this.settings = settings;
+    this.transport = transport;
+    this.ids = ids;
+    this.sender = sender;
   }
 
-  void received(long from, ForwardedChange request) {
-    var unused = execute(request).thenAccept(response -> transport.send(from, response));
+  void add(long nowNanos, NodeRequest.Change request) {
+    all.add(new Open(request, nowNanos + startNanos()));
   }
 
-  /** Returns false if the response is not for a pending request of this class. */
-  boolean received(long from, ForwardedChangeResponse response) {
-    Pending request = pending.get(response.id());
-    if (request != null && request.leader() == from) {
-      request.response().complete(response);
-    }
-    return request != null;
+  private long startNanos() {
+    return Math.max(
+        settings.limits().timeouts().requestTimeoutMillis() * MILLI,
+        START_TIMEOUTS * electionNanos());
   }
 
-  void disconnected(long member) {
-    pending.forEach((id, request) -> {
-      if (request.leader() == member) {
-        String text = "the connection to the leader was lost before it responded";
-        request.response().complete(new ForwardedChangeResponse(id, Outcome.UNKNOWN, text));
+  private long electionNanos() {
+    return settings.consensus().electionTimeoutMillis() * MILLI;
+  }
+
+  /** Completes the requests whose outcome is known, and sends those that are due. */
+  void turned(long nowNanos, CoreStatus status) {
+    for (int i = 0; i < all.size(); i++) {
+      Open open = all.get(i);
+      if (open.request.isCancelled()) {
+        open.request.fail(new Unknown("the request was canceled"));
+      } else if (!open.request.isDone()) {
+        advance(nowNanos, open, status, MembershipView.of(status));
       }
-    });
-  }
-
-  private CompletableFuture<ForwardedChangeResponse> execute(ForwardedChange request) {
-    return start(request).handle((result, failure) -> response(request.id(), failure));
-  }
-
-  private CompletableFuture<?> start(ForwardedChange request) {
-    if (request.kind() == ForwardedChange.Kind.UPGRADE) {
-      return requests.raiseLevel(request.levelMax(), true);
     }
-    NodeStatus status = node.status();
-    boolean isSelf =
-        status.role() == RoleName.LEADER
-            && status.phase() == NodeStatus.Phase.RUNNING
-            && MemberId.isSameNumber(request.member(), status.member());
-    Configuration now = status.members().configuration();
-    if (request.kind() == ForwardedChange.Kind.TRANSFER_LEADERSHIP) {
-      return isSelf
-          ? CompletableFuture.completedFuture(true)
-          : node.transferLeadership(id(now.members().stream(), request.member()));
+    all.removeIf(open -> open.request.isDone());
+  }
+
+  private void advance(long nowNanos, Open open, CoreStatus status, MembershipView members) {
+    if (members.configuration().isNone()) {
+      open.request.fail(RequestErrors.notAdded(settings.member()));
+      return;
     }
-    if (request.kind() == ForwardedChange.Kind.REMOVE && isSelf && now.voters().size() > 1) {
-      // A leader that removed itself would stop before it could respond.
-      return node.transferLeadership()
-          .handle((leader, failure) -> {
-            throw new NotDone(
-                NotDone.Reason.NOT_LEADER, "the leader must transfer leadership before it leaves");
-          });
+    if (open.wasMissing && open.mayHaveStarted() && members.isCommitted()) {
+      follow(open, members);
     }
-    // A new leader accepts changes only after it has committed an entry, which a read waits for.
-    return node.read(() -> true)
-        .handle((read, failure) -> true)
-        .thenCompose(ready -> changeUnlessOutdated(request));
-  }
-
-  private CompletableFuture<MembershipView> changeUnlessOutdated(ForwardedChange request) {
-    if (node.status().members().index() > request.knownIndex()) {
-      throw new NotDone(
-          NotDone.Reason.LOST,
-          "this member has not yet received the latest membership change; it is safe to retry");
+    if (open.sentTo != HardState.NONE && open.sentTerm != status.term()) {
+      lostLeader(nowNanos, open, "the leader changed before it responded");
     }
-    return node.changeMembers(members -> apply(request, members));
+    if (nowNanos >= open.request.deadlineNanos()
+        || (open.needsAttempt() && nowNanos >= open.giveUpNanos)) {
+      expire(open, members);
+    } else if (open.needsAttempt() && nowNanos >= open.retryNanos && !open.request.isDone()) {
+      open.retryNanos = nowNanos + settings.limits().timeouts().retryMillis() * MILLI;
+      send(open, status, members);
+    }
   }
 
-  private static MembershipTarget apply(ForwardedChange request, MembershipTarget now) {
-    long id = id(Stream.of(now.voters(), now.learners()).flatMap(List::stream), request.member());
-    return switch (request.kind()) {
-      case ADD_VOTER -> now.withVoter(id, request.address());
-      case ADD_LEARNER -> now.withLearner(id, request.address());
-      case REMOVE -> now.without(id);
-      case TRANSFER_LEADERSHIP, UPGRADE -> throw new AssertionError(request);
-    };
+  /** Reads the progress of a change from a committed configuration. */
+  private static void follow(Open open, MembershipView members) {
+    ChangeRequest change = open.request.change();
+    boolean isPlanned = change.isPlannedIn(members.configuration());
+    boolean endsAtStart =
+        change.kind() == Kind.ADD_VOTER && !open.request.options().waitsForNewVoters();
+    boolean wasUndone = open.isConfirmed && !isPlanned && members.index() > open.knownIndex;
+    if (change.isCompleteIn(members.configuration()) || (isPlanned && endsAtStart) || wasUndone) {
+      open.request.succeed(members);
+    } else if (open.hasStarted && !isPlanned) {
+      open.request.fail(RequestErrors.rejected("superseded by another membership change"));
+    }
+    open.hasStarted = isPlanned;
   }
 
-  /** Returns the ID of the member with the given number, or the number if there is none. */
-  private static long id(Stream<Long> members, long number) {
-    return members.filter(id -> MemberId.isSameNumber(id, number)).findFirst().orElse(number);
+  private void send(Open open, CoreStatus status, MembershipView members) {
+    long leader = status.role() == RoleName.LEADER ? settings.member() : status.leader();
+    if (leader == HardState.NONE
+        || (leader != settings.member() && !transport.isConnected(leader))) {
+      open.obstacle = new NotDone(NotDone.Reason.NO_LEADER, "no leader is reachable");
+      return;
+    }
+    ChangeRequest change = open.request.change();
+    if (change.kind() != Kind.TRANSFER_LEADERSHIP
+        && (!members.isCommitted() || members.configuration().isJoint())) {
+      open.obstacle = RequestErrors.changeInProgress();
+      return;
+    }
+    if (open.mayHaveStarted() && members.index() > open.knownIndex) {
+      // An earlier attempt may have made the change, and a later change may have undone it.
+      open.request.fail(open.failure());
+      return;
+    }
+    try {
+      open.request.options().precondition().accept(members.configuration());
+    } catch (RuntimeException notAllowed) {
+      open.request.fail(open.mayHaveStarted() ? open.failure() : notAllowed);
+      return;
+    }
+    if (open.firstCommitIndex == 0) {
+      open.firstCommitIndex = Math.max(1, status.commitIndex());
+    }
+    open.wasMissing = !change.isPlannedIn(members.configuration());
+    open.sentTo = leader;
+    open.sentTerm = status.term();
+    open.lastId = ids.getAsLong();
+    open.knownIndex = Math.max(status.commitIndex(), members.index());
+    open.unresolved.add(open.lastId);
+    sender.accept(
+        leader,
+        new ForwardedChange(
+            open.lastId,
+            change,
+            open.knownIndex,
+            open.request.options().waitsForNewVoters() ? 0 : open.firstCommitIndex,
+            /* levelMax= */ 0));
   }
 
-  private static ForwardedChangeResponse response(long id, @Nullable Throwable thrown) {
-    Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-    Outcome outcome =
-        switch (failure) {
-          case null -> Outcome.DONE;
-          case NotDone notDone ->
-              switch (notDone.reason()) {
-                case NOT_LEADER, NO_LEADER, LOST, OVERLOADED, STOPPED -> Outcome.RETRY;
-                default -> Outcome.REJECTED;
-              };
-          default -> Outcome.UNKNOWN;
-        };
-    return new ForwardedChangeResponse(
-        id, outcome, failure == null ? "" : String.valueOf(failure.getMessage()));
+  /** Handles a response, which may be to a request of another class. */
+  void handleResponse(long nowNanos, ForwardedChangeResponse response, CoreStatus status) {
+    for (Open open : all) {
+      if (!open.unresolved.contains(response.id())) {
+        continue;
+      }
+      boolean isAwaited = open.lastId == response.id() && open.sentTo != HardState.NONE;
+      boolean isTransfer = open.request.change().kind() == Kind.TRANSFER_LEADERSHIP;
+      switch (response.outcome()) {
+        case DONE -> {
+          open.isConfirmed = true;
+          // A change ends only when this member has the new configuration, if there is one.
+          if (isTransfer || !open.wasMissing) {
+            open.request.succeed(MembershipView.of(status));
+          }
+        }
+        case UNKNOWN -> {
+          if (isTransfer) {
+            open.request.fail(new Unknown(response.text()));
+          } else if (isAwaited) {
+            lostLeader(nowNanos, open, response.text());
+          }
+        }
+        case RETRY, REJECTED -> {
+          open.unresolved.remove(response.id());
+          if (isAwaited) {
+            notDone(nowNanos, open, response);
+          }
+        }
+      }
+    }
+  }
+
+  private void notDone(long nowNanos, Open open, ForwardedChangeResponse response) {
+    open.sentTo = HardState.NONE;
+    boolean isFinal = response.outcome() == ForwardedChangeResponse.Outcome.REJECTED;
+    NotDone.Obstacle obstacle = response.obstacle();
+    if (obstacle == null) {
+      open.obstacle =
+          new NotDone(
+              isFinal ? NotDone.Reason.REJECTED : NotDone.Reason.NO_LEADER, response.text());
+    } else {
+      open.obstacle = new NotDone(obstacle, response.text());
+      // Each failed transfer delays writes for an election timeout, so this allows two of them.
+      open.patienceNanos = Math.min(open.patienceNanos, nowNanos + electionNanos());
+      isFinal |= nowNanos >= open.patienceNanos;
+    }
+    if (isFinal && !open.hasStarted) {
+      open.request.fail(open.failure());
+    }
+  }
+
+  /** Called when the connection to a member is lost. */
+  void disconnected(long nowNanos, long member) {
+    for (Open open : all) {
+      if (open.sentTo == member) {
+        lostLeader(nowNanos, open, "the connection to the leader was lost before it responded");
+      }
+    }
+  }
+
+  private void lostLeader(long nowNanos, Open open, String reason) {
+    open.sentTo = HardState.NONE;
+    open.obstacle = new NotDone(NotDone.Reason.NO_LEADER, reason);
+    open.giveUpNanos = Math.max(open.giveUpNanos, nowNanos + startNanos());
+  }
+
+  private static void expire(Open open, MembershipView members) {
+    if (open.isConfirmed) {
+      open.request.succeed(members);
+    } else if (open.needsAttempt()) {
+      open.request.fail(open.failure());
+    } else {
+      String reason =
+          members.configuration().isStaging()
+              ? "a new voter has not caught up; the change is still in progress"
+              : "the change was not committed in time";
+      open.request.fail(new Unknown(reason + CHECK));
+    }
+  }
+
+  /** Called when this member learns that its removal is committed. */
+  void removed(CoreStatus status) {
+    for (Open open : all) {
+      if (open.request.change().removes(settings.member()) && open.mayHaveStarted()) {
+        open.request.succeed(MembershipView.of(status));
+      }
+    }
+  }
+
+  /** Returns the time at which a request is due or expires, or {@link Long#MAX_VALUE}. */
+  long deadlineNanos() {
+    long earliestNanos = Long.MAX_VALUE;
+    for (Open open : all) {
+      earliestNanos = Math.min(earliestNanos, open.request.deadlineNanos());
+      earliestNanos =
+          open.needsAttempt() ? Math.min(earliestNanos, open.retryNanos) : earliestNanos;
+    }
+    return earliestNanos;
+  }
+
+  /** Fails all requests, because the node is stopping. */
+  void close(String reason) {
+    for (Open open : all) {
+      open.obstacle = new NotDone(NotDone.Reason.STOPPED, reason);
+      open.request.fail(open.failure());
+    }
+    all.clear();
   }
 }

@@ -83,6 +83,8 @@ final class OpenChanges {
     try {
       change = request.change().apply(before);
       checkAddresses(change);
+    } catch (NotDone explained) {
+      throw explained;
     } catch (RuntimeException wrong) {
       throw RequestErrors.rejected(String.valueOf(wrong.getMessage()));
     }
@@ -128,7 +130,7 @@ final class OpenChanges {
         && !change.learners().isEmpty()
         && change.learners().stream().noneMatch(transport::isConnected)) {
       throw new NotDone(
-          NotDone.Risk.SINGLE_COPY,
+          NotDone.Obstacle.SINGLE_COPY,
           "this removal would leave a single copy of the data, because the learners are not"
               + " running; start them, or remove them first");
     }

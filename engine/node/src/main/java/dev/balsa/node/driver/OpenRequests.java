@@ -173,6 +173,8 @@ public final class OpenRequests {
         }
       }
       case NodeRequest.Upgrade upgrade -> upgrades.add(upgrade);
+      case NodeRequest.Change elsewhere ->
+          throw new IllegalStateException("this request belongs to the ChangeForwarder");
       case NodeRequest.TakeSnapshot elsewhere ->
           throw new IllegalStateException("snapshot requests belong on the applier thread");
     }

@@ -6,6 +6,7 @@ import dev.balsa.core.Event;
 import dev.balsa.core.HardState;
 import dev.balsa.core.Rejection;
 import dev.balsa.node.Build;
+import dev.balsa.node.ChangeRequest;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage.ForwardedChange;
@@ -182,7 +183,11 @@ final class OpenUpgrades {
       transport.send(
           leader,
           new ForwardedChange(
-              open.id, ForwardedChange.Kind.UPGRADE, self, "", 0, open.request.levelMax()));
+              open.id,
+              new ChangeRequest(ChangeRequest.Kind.UPGRADE, self, ""),
+              0,
+              0,
+              open.request.levelMax()));
     }
   }
 
@@ -203,7 +208,9 @@ final class OpenUpgrades {
     NotDone cause = RequestErrors.ofChange(rejection, self, leader);
     switch (rejection) {
       case NO_CHANGE -> succeed(open);
-      case NOT_LEADER, NOT_READY, HANDING_OVER, CHANGE_IN_PROGRESS -> retry(open, cause);
+      case NOT_LEADER, NOT_READY, HANDING_OVER -> retry(open, cause);
+      case CHANGE_IN_PROGRESS ->
+          retry(open, RequestErrors.rejected(String.valueOf(cause.getMessage())));
       default -> fail(open, cause);
     }
   }

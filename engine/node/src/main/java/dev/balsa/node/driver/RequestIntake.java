@@ -4,6 +4,8 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.MembershipTarget;
+import dev.balsa.node.ChangeOptions;
+import dev.balsa.node.ChangeRequest;
 import dev.balsa.node.Consistency;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NanoClock;
@@ -166,6 +168,18 @@ final class RequestIntake {
     long deadlineNanos =
         clock.nanos() + settings.limits().timeouts().changeTimeoutMillis() * 1_000_000L;
     MemberChange request = new MemberChange(change, deadlineNanos, readsOpen);
+    submit(mailboxes.consensus(), request);
+    return request;
+  }
+
+  /** Implements {@link RaftNode#requestChange}. */
+  CompletableFuture<MembershipView> requestChange(ChangeRequest change, ChangeOptions options) {
+    Check.range("timeoutMillis", options.timeoutMillis(), 1, Integer.MAX_VALUE);
+    if (!readsOpen.tryAcquire(1)) {
+      return tooManyReads();
+    }
+    long deadlineNanos = clock.nanos() + options.timeoutMillis() * 1_000_000L;
+    NodeRequest.Change request = new NodeRequest.Change(change, options, deadlineNanos, readsOpen);
     submit(mailboxes.consensus(), request);
     return request;
   }

@@ -2,6 +2,8 @@ package dev.balsa.node.turns;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.MembershipTarget;
+import dev.balsa.node.ChangeOptions;
+import dev.balsa.node.ChangeRequest;
 import dev.balsa.node.CommandClass;
 import dev.balsa.node.Consistency;
 import dev.balsa.node.MembershipView;
@@ -146,6 +148,26 @@ public abstract sealed class NodeRequest<T extends @Nullable Object> extends Com
 
     public UnaryOperator<MembershipTarget> change() {
       return change;
+    }
+  }
+
+  /** A change that is taken to the leader, on whichever member that is. */
+  public static final class Change extends NodeRequest<MembershipView> {
+    private final ChangeRequest change;
+    private final ChangeOptions options;
+
+    public Change(ChangeRequest change, ChangeOptions options, long deadlineNanos, Quota quota) {
+      super(deadlineNanos, quota, 1);
+      this.change = change;
+      this.options = options;
+    }
+
+    public ChangeRequest change() {
+      return change;
+    }
+
+    public ChangeOptions options() {
+      return options;
     }
   }
 

@@ -95,23 +95,31 @@ public final class RequestErrors {
     return switch (rejection) {
       case NOT_READY ->
           new NotDone(Reason.NO_LEADER, "the new leader has not yet heard from the voters; retry");
-      case CHANGE_IN_PROGRESS -> rejected("another membership change is in progress; retry later");
+      case CHANGE_IN_PROGRESS -> changeInProgress();
       case WOULD_LOSE_QUORUM ->
           new NotDone(
-              NotDone.Risk.QUORUM_LOSS,
+              NotDone.Obstacle.QUORUM_LOSS,
               "no majority of the new voters has responded within an election timeout; "
                   + "start the unresponsive members first, or remove them in the same change");
       case HANDING_OVER ->
-          rejected("a leadership transfer is in progress; retry on the new leader");
+          new NotDone(
+              Reason.NOT_LEADER, "a leadership transfer is in progress; retry on the new leader");
       case NO_SPACE ->
           rejected("the disk of this member or of a majority is full; free disk space first");
       case TOO_LARGE ->
           rejected(
               "the members and their addresses exceed commandBytesMax for one entry; "
                   + "shorten the addresses, or raise commandBytesMax on every member");
-      case OVERLOADED -> rejected("too many entries are waiting to be committed; retry later");
+      case OVERLOADED ->
+          new NotDone(
+              Reason.OVERLOADED, "too many entries are waiting to be committed; retry later");
       default -> notLeader(self, leader);
     };
+  }
+
+  /** Returns the exception for a membership change that must wait for the previous one. */
+  public static NotDone changeInProgress() {
+    return new NotDone(Reason.OVERLOADED, "another membership change is in progress; retry later");
   }
 
   /** Returns the exception for a command or read that did not reach a leader in time. */

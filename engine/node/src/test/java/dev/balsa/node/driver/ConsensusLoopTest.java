@@ -90,6 +90,11 @@ class ConsensusLoopTest {
               lifecycle),
           new AtomicLong(1)::getAndIncrement,
           new ListMachine(),
+          new ChangeForwarder(
+              NodeSettings.of(1, new Configuration(List.of(1L, 2L, 3L)), 7),
+              transport,
+              () -> 0,
+              transport::send),
           new DivergenceDetector(
               NodeSettings.of(1, new Configuration(List.of(1L, 2L, 3L)), 7),
               new Configuration(List.of(1L, 2L, 3L)),

@@ -19,9 +19,9 @@ import dev.balsa.etcd.admin.TransferLeadershipResponse;
 import dev.balsa.etcd.admin.UpgradeRequest;
 import dev.balsa.etcd.admin.UpgradeResponse;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.node.ChangeRequest.Kind;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.server.cluster.ClusterChange;
-import dev.balsa.server.cluster.ClusterChange.Kind;
 import dev.balsa.server.cluster.ClusterService;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.config.ServerSettings;
@@ -36,10 +36,12 @@ import io.netty.util.concurrent.EventExecutor;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
- * The service {@code balsa.Admin}. A follower rejects membership changes and transfers as not done,
- * so clients fail over to the leader. Thread-safe.
+ * The service {@code balsa.Admin}. Any member accepts changes. Only the leader can choose its own
+ * successor, so a follower rejects a transfer without a target as not done, and clients fail over.
+ * Thread-safe.
  */
 public final class AdminService {
   private static final ApiError EVENTS_DISABLED =
@@ -118,25 +120,24 @@ public final class AdminService {
 
   private void move(Call call, MoveMemberRequest request) {
     long id = requiredMember(request.getId());
-    change(call, new ClusterChange(Kind.UPDATE, id, urls(id, request.getAddress())));
+    change(call, new ClusterChange(Kind.MOVE, id, urls(id, request.getAddress())));
   }
 
   private void change(Call call, ClusterChange change) {
-    // A new member must catch up first. The node has a longer timeout for that.
-    call.clearTimeout();
-    if (call.propose()) {
-      call.when(
-          cluster.changeAsLeader(change),
-          done -> call.respond(StatusMessages.membership(done, member.ids())));
-    }
+    cluster
+        .changes()
+        .make(call, change, done -> call.respond(StatusMessages.membership(done, member.ids())));
   }
 
   private void transfer(Call call, TransferLeadershipRequest request) {
-    if (call.propose()) {
-      call.when(
-          member.node().transferLeadership(resolve(request.getTo())),
-          leader ->
-              call.respond(TransferLeadershipResponse.newBuilder().setLeader(leader).build()));
+    long to = resolve(request.getTo());
+    Consumer<Long> respond =
+        leader -> call.respond(TransferLeadershipResponse.newBuilder().setLeader(leader).build());
+    if (to > 0) {
+      var transfer = new ClusterChange(Kind.TRANSFER_LEADERSHIP, to, List.of());
+      cluster.changes().make(call, transfer, _ -> respond.accept(to));
+    } else if (call.propose()) {
+      call.when(member.node().transferLeadership(to), respond);
     }
   }
 

@@ -1,14 +1,10 @@
 package dev.balsa.server.cluster;
 
-import dev.balsa.core.ByteReader;
-import dev.balsa.core.ByteWriter;
-import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
-import dev.balsa.core.MembershipTarget;
 import dev.balsa.kv.requests.MemberAttributes;
-import dev.balsa.log.directory.MemberId;
+import dev.balsa.node.ChangeRequest;
+import dev.balsa.node.ChangeRequest.Kind;
 import dev.balsa.server.error.ApiError;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,17 +28,6 @@ public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long repla
       rejection("can only promote a learner member which is in sync with leader");
   static final ApiError NOT_ENOUGH_STARTED =
       rejection("re-configuration failed due to not enough started members");
-
-  /** The type of change. The constant names are part of the wire format. */
-  public enum Kind {
-    ADD_VOTER,
-    ADD_LEARNER,
-    REMOVE,
-    UPDATE,
-    PROMOTE,
-    /** Not in etcd's API, and therefore never forwarded. */
-    REPLACE
-  }
 
   /** Creates a change of any kind except {@link Kind#REPLACE}. */
   public ClusterChange(Kind kind, long id, List<MemberUrl> urls) {
@@ -83,60 +68,11 @@ public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long repla
       case ADD_LEARNER -> now.learners().size() >= learnersMax ? TOO_MANY_LEARNERS : null;
       case PROMOTE -> now.learners().contains(id) ? null : NOT_LEARNER;
       case REMOVE -> now.voters().equals(List.of(id)) ? NOT_ENOUGH_STARTED : null;
-      case ADD_VOTER, UPDATE, REPLACE -> null;
+      default -> null;
     };
   }
 
-  MembershipTarget applyTo(MembershipTarget now) {
-    if (kind == Kind.ADD_VOTER && now.voters().contains(id)) {
-      throw new IllegalArgumentException(
-          "member "
-              + MemberId.text(id)
-              + " is already a voter; if it has lost its data, start it with --rejoin, "
-              + "and if its address has changed, use 'balsa member move'");
-    }
-    if (kind == Kind.PROMOTE && !now.learners().contains(id)) {
-      throw new IllegalArgumentException("member " + id + " is not a learner");
-    }
-    return switch (kind) {
-      case ADD_VOTER -> now.withVoter(id, urls.getFirst().address());
-      case ADD_LEARNER -> now.withLearner(id, urls.getFirst().address());
-      case REMOVE -> now.without(id);
-      case UPDATE -> now.at(id, urls.getFirst().address());
-      case PROMOTE -> now.withVoter(id, "");
-      case REPLACE -> now.replacing(replaced, id, urls.getFirst().address());
-    };
-  }
-
-  Bytes encode(long bootstrapId) {
-    ByteWriter out =
-        new ByteWriter(64).anyLong(bootstrapId).bytes(Bytes.utf8(kind.name())).anyLong(id);
-    urls.forEach(url -> out.bytes(Bytes.utf8(url.toString())));
-    return out.written();
-  }
-
-  /**
-   * Decodes a change that another member has forwarded.
-   *
-   * @throws IllegalArgumentException if the change is malformed or belongs to another cluster
-   */
-  static ClusterChange decode(Bytes bytes, long bootstrapId) {
-    ByteReader in = new ByteReader("a membership change", bytes);
-    if (in.anyLong("bootstrap id") != bootstrapId) {
-      throw in.malformed("it belongs to another cluster");
-    }
-    Kind kind = Kind.valueOf(in.bytes("kind").utf8());
-    long id = in.anyLong("member");
-    List<MemberUrl> urls = new ArrayList<>();
-    while (in.remaining() > 0) {
-      urls.add(MemberUrl.parse(in.bytes("URL").utf8()));
-    }
-    if (kind == Kind.REPLACE) {
-      throw in.malformed("a replacement is never forwarded");
-    }
-    if (urls.isEmpty() && kind != Kind.REMOVE && kind != Kind.PROMOTE) {
-      throw in.malformed("it has no URL");
-    }
-    return new ClusterChange(kind, id, urls);
+  ChangeRequest request() {
+    return new ChangeRequest(kind, id, urls.isEmpty() ? "" : urls.getFirst().address(), replaced);
   }
 }

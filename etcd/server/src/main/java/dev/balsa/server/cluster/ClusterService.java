@@ -1,6 +1,7 @@
 package dev.balsa.server.cluster;
 
 import com.google.protobuf.Message;
+import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
 import dev.balsa.etcd.rpc.Member;
 import dev.balsa.etcd.rpc.MemberAddRequest;
@@ -15,16 +16,16 @@ import dev.balsa.etcd.rpc.MemberUpdateRequest;
 import dev.balsa.etcd.rpc.MemberUpdateResponse;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.net.Security;
 import dev.balsa.net.tcp.PeerCalls;
-import dev.balsa.node.MembershipView;
-import dev.balsa.server.cluster.ClusterChange.Kind;
-import dev.balsa.server.error.ApiError;
+import dev.balsa.node.ChangeRequest.Kind;
 import dev.balsa.server.error.ApiException;
 import dev.balsa.server.limits.LimitTracker;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
+import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -44,33 +45,39 @@ public final class ClusterService {
 
   private final ServedMember member;
   private final StoreAccess store;
-  private final LeaderChanges leader;
-  private final ClusterChangeForwarder changes;
+  private final ClusterChanges changes;
+  private final PeerCalls peers;
 
   /**
    * Creates the service and starts handling calls from other members.
    *
-   * @param learnersMax the maximum number of learners, enforced while this member is the leader
+   * @param learnersMax the maximum number of learners that this member lets clients add
    */
   public ClusterService(
       ServedMember member, StoreAccess store, int learnersMax, LimitTracker tracker) {
     this.member = member;
     this.store = store;
-    this.leader = new LeaderChanges(member, store, learnersMax);
-    this.changes = new ClusterChangeForwarder(member, leader, tracker);
+    this.changes = new ClusterChanges(member, store, learnersMax, tracker);
+    this.peers = member.calls().apply((_, request) -> describeCluster(request));
   }
 
-  /**
-   * Makes a change without forwarding it and without etcd's restrictions. The future completes when
-   * the change is complete, and fails as not done unless this member is the leader.
-   */
-  public CompletableFuture<MembershipView> changeAsLeader(ClusterChange change) {
-    return leader.start(change);
+  private CompletableFuture<Bytes> describeCluster(Bytes request) {
+    if (member.node().status().members().configuration().isNone()) {
+      return CompletableFuture.failedFuture(new IOException("this member has not joined yet"));
+    }
+    return request.equals(ClusterDescription.REQUEST)
+        ? CompletableFuture.completedFuture(ClusterDescription.of(member).encode())
+        : CompletableFuture.failedFuture(new IOException("the call is unknown"));
+  }
+
+  /** Returns the path that all membership changes of clients take. */
+  public ClusterChanges changes() {
+    return changes;
   }
 
   /** Returns whether the members connect to each other with TLS. */
   public boolean peersUseTls() {
-    return changes.isTls();
+    return peers.security() instanceof Security.Tls;
   }
 
   public void addTo(MethodTable methods) {
@@ -120,7 +127,7 @@ public final class ClusterService {
     change(
         call,
         new ClusterChange(
-            Kind.UPDATE, member.ids().fromEtcd(request.getID()), urls(request.getPeerURLsList())),
+            Kind.MOVE, member.ids().fromEtcd(request.getID()), urls(request.getPeerURLsList())),
         after ->
             MemberUpdateResponse.newBuilder()
                 .setHeader(store.header(0))
@@ -153,29 +160,8 @@ public final class ClusterService {
 
   private void change(
       Call call, ClusterChange change, Function<Configuration, Message.Builder> response) {
-    if (!call.propose()) {
-      return;
-    }
-    call.when(
-        changes.submit(call.client().name(), change),
-        outcome -> {
-          switch (outcome) {
-            case ChangeOutcome.Rejected(ApiError error) -> call.reject(error);
-            case ChangeOutcome.Retry noLeader -> call.reject(ClusterChange.UNHEALTHY);
-            case ChangeOutcome.Done(Configuration after) ->
-                call.when(caughtUp(after), read -> call.respond(response.apply(after).build()));
-          }
-        });
-  }
-
-  /**
-   * Waits until this member's member list shows the change. A failed read is ignored, since the
-   * change is committed.
-   */
-  private CompletableFuture<Boolean> caughtUp(Configuration after) {
-    return after.isMember(member.identity().memberId())
-        ? member.node().read(() -> true).exceptionally(failure -> false)
-        : CompletableFuture.completedFuture(false);
+    changes.makeAsEtcd(
+        call, change, after -> call.respond(response.apply(after.configuration()).build()));
   }
 
   private List<Member> members(Configuration configuration) {
@@ -202,6 +188,6 @@ public final class ClusterService {
         return described.addAllPeerURLs(attributes.peerUrls()).build();
       }
     }
-    return described.addPeerURLs((changes.isTls() ? "https://" : "http://") + address).build();
+    return described.addPeerURLs((peersUseTls() ? "https://" : "http://") + address).build();
   }
 }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -203,6 +204,13 @@ public abstract class Call extends Exchange {
    * another connection. Libraries do that once per call, even for a write.
    */
   protected void redirect() {}
+
+  /** Returns the time until the client's deadline, if it has set one. May be negative. */
+  public final OptionalLong remainingMillis() {
+    return deadlineNanos() == 0
+        ? OptionalLong.empty()
+        : OptionalLong.of((deadlineNanos() - System.nanoTime()) / 1_000_000);
+  }
 
   /** Returns the client's deadline on the scale of {@link System#nanoTime}, or 0 for none. */
   protected long deadlineNanos() {

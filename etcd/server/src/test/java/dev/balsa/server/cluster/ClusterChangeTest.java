@@ -9,11 +9,18 @@ import dev.balsa.core.MembershipTarget;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
 import dev.balsa.log.directory.Bootstrap;
+import dev.balsa.node.ChangeRequest;
 import dev.balsa.server.TestServer;
 import dev.balsa.server.TextClient;
 import dev.balsa.server.error.ApiError;
+import dev.balsa.server.stepped.SteppedMember.Fault;
+import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,17 +54,17 @@ class ClusterChangeTest {
           ADD_VOTER,   3, removed:1, 1,
           ADD_LEARNER, 3, new:1,     2,
           ADD_LEARNER, 3, new:1,     1, too many learner members in cluster
-          UPDATE,      2, two:1,     1,
-          UPDATE,      2, spare:1,   1,
-          UPDATE,      1, spare:1,   1, Peer URLs already exists
-          UPDATE,      3, new:1,     1, member not found
+          MOVE,      2, two:1,     1,
+          MOVE,      2, spare:1,   1,
+          MOVE,      1, spare:1,   1, Peer URLs already exists
+          MOVE,      3, new:1,     1, member not found
           PROMOTE,     2, new:1,     1,
           PROMOTE,     1, new:1,     1, can only promote a learner member
           REMOVE,      2, new:1,     1,
           REMOVE,      1, new:1,     1, re-configuration failed due to not enough started members
           """)
   void checksChangeAsEtcdDoes(
-      ClusterChange.Kind kind, long id, String address, int learnersMax, String error) {
+      ChangeRequest.Kind kind, long id, String address, int learnersMax, String error) {
     List<MemberAttributes> published =
         List.of(
             new MemberAttributes(
@@ -74,28 +81,13 @@ class ClusterChangeTest {
 
   @ParameterizedTest
   @CsvSource({"ADD_VOTER, is already a voter", "PROMOTE, is not a learner"})
-  void onlyNonVoterBecomesVoter(ClusterChange.Kind kind, String error) {
+  void onlyNonVoterBecomesVoter(ChangeRequest.Kind kind, String error) {
     MembershipTarget now = MembershipTarget.from(MEMBERS);
-    assertThat(new ClusterChange(kind, 2, urls("two:1")).applyTo(now).voters()).contains(2L);
+    assertThat(new ClusterChange(kind, 2, urls("two:1")).request().applyTo(now).voters())
+        .contains(2L);
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new ClusterChange(kind, 1, urls("one:1")).applyTo(now))
+        .isThrownBy(() -> new ClusterChange(kind, 1, urls("one:1")).request().applyTo(now))
         .withMessageContaining(error);
-  }
-
-  @Test
-  void forwardedChangeAndOutcomeArriveUnchangedButNotInAnotherCluster() throws IOException {
-    var change = new ClusterChange(ClusterChange.Kind.UPDATE, 2, urls("a:65535", "[::1]:2"));
-    assertThat(ClusterChange.decode(change.encode(7), 7)).isEqualTo(change);
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> ClusterChange.decode(change.encode(7), 8))
-        .withMessageContaining("another cluster");
-    for (ChangeOutcome outcome :
-        List.of(
-            new ChangeOutcome.Done(MEMBERS),
-            new ChangeOutcome.Rejected(ClusterChange.NOT_FOUND),
-            new ChangeOutcome.Retry())) {
-      assertThat(ChangeOutcome.decode(outcome.encode())).isEqualTo(outcome);
-    }
   }
 
   @Test
@@ -144,6 +136,32 @@ class ClusterChangeTest {
     assertThat(MemberUrl.parseForClients(text))
         .isEqualTo(new MemberUrl(isTls, host, port))
         .hasToString(printed);
+  }
+
+  @Test
+  void changeBeyondTheLimitIsRejectedUntilOthersEnd() throws InterruptedException {
+    try (TestServer served = new TestServer();
+        TextClient client = new TextClient(served.address(), null, null);
+        ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
+      // Time stands still, so no request to the isolated leader ends.
+      served.local.inject(Fault.ISOLATED);
+      BlockingQueue<String> replies = new LinkedBlockingQueue<>();
+      for (int i = 0; i <= ClusterChanges.CHANGES_MAX; i++) {
+        callers.execute(
+            () -> replies.add(served.post("/v3/cluster/member/remove", "{\"ID\":9}").body()));
+      }
+      assertThat(replies.take()).contains("too many requests");
+      assertThat(replies).isEmpty();
+      served.local.heal();
+      Await.until(
+          "all have ended",
+          () -> {
+            served.cluster.advance(100);
+            return replies.size() == ClusterChanges.CHANGES_MAX;
+          });
+      assertThat(client.call("Cluster/MemberRemove", "ID:9").error())
+          .isEqualTo(ClusterChange.NOT_FOUND.message());
+    }
   }
 
   @Test
