@@ -73,7 +73,7 @@ final class AgedDirectory implements World.Observer {
             random.nextBoolean() ? 1 : 3,
             CalmPlan.CALM,
             8192 << random.nextInt(4),
-            SnapshotLimits.DEFAULT.withLog(8192 << random.nextInt(4), random.nextInt(3) * 4096),
+            SnapshotLimits.DEFAULT.withLog(8192 << random.nextInt(4), random.nextInt(3) * 4096L),
             LeadershipPlan.PLAIN);
     world =
         new World(plan.withDisk(new Plan.Disk(MILLI / 2, 0, 0, random.nextInt(3) > 0)), null, this);
@@ -169,7 +169,7 @@ final class AgedDirectory implements World.Observer {
   }
 
   private void propose(Incarnation leader, Bytes command) {
-    var unused = leader.node().propose(command);
+    var _ = leader.node().propose(command);
     leader.requestSubmitted();
     advance(random.nextLong(5 * MILLI));
   }

@@ -125,7 +125,7 @@ class SalvageModelTest {
     for (String name : aged.files.keySet()) {
       String kind = name.replaceAll("[-0-9][^.]*", "");
       kind += kind.equals(".segment") ? Integer.signum(name.compareTo(current)) : "";
-      kinds.computeIfAbsent(kind, unused -> new ArrayList<>()).add(name);
+      kinds.computeIfAbsent(kind, _ -> new ArrayList<>()).add(name);
     }
     return kinds;
   }

@@ -22,7 +22,6 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Restores a store from a snapshot and tables that may be damaged, so that commands can be applied
@@ -134,9 +133,10 @@ public final class StoreSalvage {
     long revision = revisionMin;
     long hash = 0;
     long count = 0;
-    @Nullable Bytes nextKey = Bytes.EMPTY;
+    Bytes nextKey = Bytes.EMPTY;
+    boolean hasLastGroup = false;
     for (Mark mark : marks) {
-      byte[] group = mark.label().isEmpty() || nextKey == null ? null : mark.read(content);
+      byte[] group = mark.label().isEmpty() || hasLastGroup ? null : mark.read(content);
       if (group == null) {
         continue;
       }
@@ -154,9 +154,9 @@ public final class StoreSalvage {
         hash += ContentHash.of(pair);
         nextKey = Bytes.wrap(Arrays.copyOf(pair.key().toArray(), pair.key().length() + 1));
       }
-      nextKey = label.bool("is last") ? null : nextKey;
+      hasLastGroup = label.bool("is last");
     }
-    if (nextKey != null) {
+    if (!hasLastGroup) {
       lostRanges.add(new KeyRange(nextKey, null));
     }
     return new StoreView(KeyIndex.of(pairs), revision, 0, 0, hash, History.EMPTY, control);
