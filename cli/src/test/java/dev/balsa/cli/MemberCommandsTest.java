@@ -209,9 +209,9 @@ class MemberCommandsTest {
             group
                 .run("member list")
                 .out()
-                .matches("(?s).*3~[0-9a-f]{8} +voter +[0-9.:]+ +[0-9a-f]+\n"));
+                .matches("(?s).*3~[0-9a-f]{6} +voter +[0-9.:]+ +[0-9a-f]+\n"));
     Run back = group.run("member list");
-    assertThat(back.out()).containsPattern("3~[0-9a-f]{8} +voter +" + group.peer(3));
+    assertThat(back.out()).containsPattern("3~[0-9a-f]{6} +voter +" + group.peer(3));
     assertThat(back.out().lines()).hasSize(4);
     assertThat(Run.client("get", "k", "--endpoints", group.client(3)).out()).isEqualTo("v\n");
     group.run("transfer", "1"); // rejected if member 1 is already the leader

@@ -67,7 +67,7 @@ public interface BalsaMember extends Balsa {
    * Adds a voter or promotes a learner, and waits until it has caught up and votes. Start a new
    * member with {@link MemberBuilder#join} first.
    *
-   * @param id the member's ID, starting at 1
+   * @param id the member's ID, 1 to 2,147,483,647
    * @param address the member's {@code host:port}
    * @throws IllegalArgumentException if the ID or the address is invalid
    * @throws RejectedException if the member is already a voter, there is no leader, or the change
@@ -81,7 +81,7 @@ public interface BalsaMember extends Balsa {
    * Adds a learner or demotes a voter, and waits until the change is committed. A learner has all
    * data and accepts all requests, but does not count toward the quorum.
    *
-   * @param id the member's ID, starting at 1
+   * @param id the member's ID, 1 to 2,147,483,647
    * @param address the member's {@code host:port}
    * @throws IllegalArgumentException if the ID or the address is invalid
    * @throws RejectedException if the member is already a learner, there is no leader, or the change

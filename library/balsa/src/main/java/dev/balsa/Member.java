@@ -1,11 +1,12 @@
 package dev.balsa;
 
+import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.HostPort;
 
 /**
  * The ID and peer address of a cluster member.
  *
- * @param id the member's ID, starting at 1
+ * @param id the member's ID, 1 to 2,147,483,647
  * @param host a host name or an IP address; an IPv6 address has no brackets
  * @param port the port for connections from other members, 1 to 65,535
  */
@@ -16,9 +17,7 @@ public record Member(long id, String host, int port) {
    * @throws IllegalArgumentException if the ID or the port is out of range, or the host is blank
    */
   public Member {
-    if (id < 1) {
-      throw new IllegalArgumentException("invalid member ID " + id + ": IDs start at 1");
-    }
+    MemberId.checkNumber(id);
     if (host.isBlank()) {
       throw new IllegalArgumentException("member " + id + " has no host");
     }
@@ -31,7 +30,7 @@ public record Member(long id, String host, int port) {
   /**
    * Creates a member from an address.
    *
-   * @param id the member's ID, starting at 1
+   * @param id the member's ID, 1 to 2,147,483,647
    * @param address {@code host:port} or {@code [IPv6 address]:port}
    * @return the member
    * @throws IllegalArgumentException if the ID or the address is invalid

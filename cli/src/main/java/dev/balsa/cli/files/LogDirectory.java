@@ -98,8 +98,8 @@ final class LogDirectory {
             + corruption.index()
             + ": "
             + corruption.reason()
-            + ". Do not modify the directory. If other members are healthy, move it "
-            + "aside and rejoin as a new member; if this is the only member, restore a "
+            + ". Do not modify the directory. If other members are healthy, rejoin as a new "
+            + "member with --rejoin; if this is the only member, restore a "
             + "backup or use 'balsa restore --salvage'.");
   }
 }

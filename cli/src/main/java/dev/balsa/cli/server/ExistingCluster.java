@@ -82,16 +82,10 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
             ExitCode.UNAVAILABLE,
             "Cannot join the cluster because no other member responds: "
                 + messages
-                + ". Check --initial-cluster. A cluster cannot mix etcd and Balsa members.");
+                + ". Check that they are running, --initial-cluster, and the peer TLS flags. A "
+                + "cluster cannot mix etcd and Balsa members.");
       } else {
-        throw id != 0
-            ? lostData(cluster, id)
-            : new Failure(
-                ExitCode.OTHER_MEMBERS,
-                "The cluster has no member at "
-                    + own.getFirst()
-                    + ". Add it first: etcdctl member add NAME --peer-urls "
-                    + own.getFirst());
+        throw cannotStart(cluster);
       }
     }
   }
@@ -100,13 +94,7 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
   @Nullable MemberIdentity formerIdentity() {
     ClusterDescription cluster = newest(describe(JOIN_MILLIS, new ConcurrentHashMap<>()));
     long id = cluster == null ? 0 : cluster.memberAt(own);
-    if (cluster == null || !cluster.started().contains(id)) {
-      return null;
-    }
-    if (!MemberId.isReplaceable(id)) {
-      throw lostData(cluster, id);
-    }
-    return identity(cluster, id, true);
+    return cluster == null || !cluster.started().contains(id) ? null : identity(cluster, id, true);
   }
 
   /**
@@ -116,12 +104,19 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
    */
   void requireNotBootstrapped(long clusterId) {
     List<ClusterDescription> peers = describe(PROBE_MILLIS, new ConcurrentHashMap<>());
-    if (peers.stream().anyMatch(each -> each.clusterId() != clusterId)) {
+    ClusterDescription other =
+        newest(peers.stream().filter(each -> each.clusterId() != clusterId).toList());
+    if (other != null) {
+      long id = other.memberAt(own);
+      if (id > other.aliases().size() && !other.started().contains(id)) {
+        // That cluster has added a member for this process, and is waiting for it.
+        throw cannotStart(other);
+      }
       ServerLog.warn(
           "cluster ID mismatch: other members are running with a different --initial-cluster or "
               + "--initial-cluster-token, so this member starts a separate cluster. To join theirs "
-              + "instead, delete this member's data, run 'etcdctl member add', and start it with "
-              + "--initial-cluster-state existing.");
+              + "instead, first stop this member and delete its data. "
+              + cannotStart(other).getMessage());
     }
     ClusterDescription cluster =
         newest(peers.stream().filter(each -> each.clusterId() == clusterId).toList());
@@ -129,34 +124,42 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
       return;
     }
     long id = cluster.memberAt(own);
-    if (cluster.started().contains(id)) {
-      throw lostData(cluster, id);
-    }
-    if (id == 0 || id > others.size() + 1) {
-      throw new Failure(
-          ExitCode.OTHER_MEMBERS,
-          "The cluster is already running, and this member is no longer one of its initial "
-              + "members. To join it, use 'etcdctl member add' and --initial-cluster-state "
-              + "existing.");
+    if (id == 0 || id > others.size() + 1 || cluster.started().contains(id)) {
+      throw cannotStart(cluster);
     }
   }
 
-  private static Failure lostData(ClusterDescription cluster, long id) {
+  /** Returns an error that names the step that this process lacks to join a running cluster. */
+  private Failure cannotStart(ClusterDescription cluster) {
+    long id = cluster.memberAt(own);
+    if (id == 0) {
+      return new Failure(
+          ExitCode.OTHER_MEMBERS,
+          ("The running cluster has no member at %s, only at %s. Run 'etcdctl member add NAME"
+                  + " --peer-urls %s', or 'etcdctl member update' if it lists this member at"
+                  + " another URL. Then start this member with --initial-cluster-state"
+                  + " existing.")
+              .formatted(
+                  own.getFirst(),
+                  cluster.members().members().stream().map(cluster.members()::address).toList(),
+                  own.getFirst()));
+    }
     String hex = new EtcdIds(cluster.clusterId(), cluster.aliases()).text(id);
+    if (!cluster.started().contains(id)) {
+      return new Failure(
+          ExitCode.OTHER_MEMBERS,
+          "The running cluster is waiting for member "
+              + hex
+              + ". Start it with --initial-cluster-state existing.");
+    }
     return new Failure(
         ExitCode.RETIRED,
-        "Member "
-            + hex
-            + " has already been bootstrapped, but this data directory is empty. Check "
-            + "--data-dir. If its data is lost, "
-            + (MemberId.isReplaceable(id)
-                ? "start it with --rejoin, or run 'etcdctl member remove "
-                    + hex
-                    + "' and 'etcdctl member add'"
-                : "it cannot rejoin, like any member from 'etcdctl member add': run 'balsa member remove "
-                    + id
-                    + "' and 'balsa member add'")
-            + ", and start it with --initial-cluster-state existing.");
+        ("Member %s has already been bootstrapped, but this data directory is empty. Check"
+                + " --data-dir. If its data is lost, start it with --rejoin, or run 'etcdctl member"
+                + " remove %s' and 'etcdctl member add', and start it with --initial-cluster-state"
+                + " existing. Both require a majority of the voters; if that is lost too, see:"
+                + " balsa faq the-cluster-is-unavailable")
+            .formatted(hex, hex));
   }
 
   private static MemberIdentity identity(ClusterDescription cluster, long id, boolean joins) {

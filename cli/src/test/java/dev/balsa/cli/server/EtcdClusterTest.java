@@ -20,15 +20,18 @@ import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.ServerConfig;
 import dev.balsa.server.rpc.EtcdIds;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -157,18 +160,77 @@ class EtcdClusterTest {
   }
 
   @Test
-  void addedMemberIsToldHowToReplaceItsData() throws Exception {
+  void addedMemberRejoinsAndSoDoesItsReplacement() throws Exception {
+    // The leader waits for ten election timeouts before it accepts a replacement.
+    String timeout = "--election-timeout=2000";
+    a.start(initialCluster(a, b), timeout);
+    b.start(initialCluster(a, b), timeout).ready();
+    a.ready();
+    a.put("k", "v");
+    String all = initialCluster(a, b, c);
+    Set<Long> seen = new HashSet<>(List.of(a.id(), b.id(), a.add(c.peerUrl(), false).getID()));
+    c.start(all, EXISTING).ready();
+    for (int loss = 1; loss <= 2; loss++) {
+      awaitNamesOfVoters(a, b, c);
+      c.close();
+      c.directory = directory.resolve("disk" + loss);
+      assertThatThrownBy(() -> c.start(all, EXISTING)).hasMessageContaining("with --rejoin");
+      // A server's process restarts its member after this failure.
+      assertThat(c.start(all, EXISTING, "--rejoin").failure()).hasMessageContaining("fenced");
+      c.close();
+      c.start(all, EXISTING, "--rejoin").ready();
+      assertThat(seen.add(c.id())).as("the ID is new").isTrue();
+      assertThat(c.get("k")).isEqualTo("v");
+    }
+    awaitNamesOfVoters(a, b, c);
+
+    String number = Long.toString(ServerFlags.config(Flags.of(c.arguments(), Map.of())).member());
+    String endpoints = "--endpoints=127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d";
+    Run move =
+        Run.client(
+            "member",
+            "move",
+            number,
+            "localhost:" + c.peerPort,
+            endpoints.formatted(a.clientPort, b.clientPort, c.clientPort));
+    assertThat(move.code()).as(move.err()).isZero();
+  }
+
+  @Test
+  void memberWithoutDataIsToldTheStepThatItLacks() throws Exception {
     a.start().ready();
-    a.add(b.peerUrl(), true);
-    b.start(EXISTING, initialCluster(a, b)).ready();
-    b.close();
-    Await.until(
-        "the leader knows the name",
-        () -> a.members().stream().noneMatch(each -> each.getName().isEmpty()));
-    String empty = "--data-dir=" + directory.resolve("empty");
-    assertThatThrownBy(() -> b.start(EXISTING, initialCluster(a, b), "--rejoin", empty))
-        .hasMessageFindingMatch("cannot rejoin.*balsa member remove [0-9]{14}")
-        .hasMessageNotContaining("--rejoin");
+    String two = initialCluster(a, b);
+    long id = a.add(c.peerUrl(), true).getID();
+    assertThatThrownBy(() -> b.start(two, EXISTING))
+        .hasMessageContainingAll(
+            "etcdctl member add NAME --peer-urls " + b.peerUrl(),
+            "etcdctl member update",
+            "127.0.0.1:" + c.peerPort);
+
+    update(a, id, List.of(b.peerUrl()));
+    assertThatThrownBy(() -> b.start(two))
+        .hasMessageContainingAll(Long.toHexString(id), "--initial-cluster-state existing")
+        .hasMessageNotContaining("member add");
+    b.start(two, EXISTING).ready();
+    assertThat(b.id()).isEqualTo(id);
+  }
+
+  @Test
+  void rejectsNumberThatCouldNotRejoin() throws Exception {
+    a.start().ready();
+    String tooHigh = Long.toString(MemberId.NUMBER_MAX + 1);
+    String endpoint = "--endpoints=127.0.0.1:" + a.clientPort;
+    String backup = directory.resolve("backup").toString();
+    assertThat(Run.client("member", "add", tooHigh, "a:1", "--learner", endpoint).err())
+        .contains("from 1 to 2147483647");
+    assertThat(Run.client("member", "replace", "1", tooHigh, "a:1", endpoint).err())
+        .contains("from 1 to 2147483647");
+    a.close();
+    assertThat(Run.of("backup", "--data-dir=" + a.directory, backup).code()).isZero();
+    String members = "--members=" + tooHigh + "=a:1";
+    Run restore =
+        Run.of("restore", backup, "--data-dir=" + b.directory, "--id=" + tooHigh, members);
+    assertThat(restore.err()).contains("from 1 to 2147483647");
   }
 
   @Test
@@ -402,6 +464,20 @@ class EtcdClusterTest {
       assertThat(file.toString().contains("acknowledged")).as("the write is saved").isTrue();
       assertThat(Objects.requireNonNull(watch.next(TIMEOUT)).getHeader().getRevision())
           .isEqualTo(2);
+    }
+  }
+
+  /** Waits until each member lists exactly these members, as voters that have started. */
+  private static void awaitNamesOfVoters(EtcdFixture... members) {
+    for (EtcdFixture asked : members) {
+      Await.until(
+          "all members have started and vote",
+          () ->
+              asked.members().stream()
+                  .map(each -> each.getIsLearner() ? "" : each.getName())
+                  .sorted()
+                  .toList()
+                  .equals(Stream.of(members).map(each -> each.name).toList()));
     }
   }
 

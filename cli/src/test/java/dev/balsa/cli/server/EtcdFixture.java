@@ -103,6 +103,11 @@ final class EtcdFixture implements AutoCloseable {
     assertThat(running().server().awaitReady()).isTrue();
   }
 
+  /** Waits until the member stops, and returns the reason. */
+  Throwable failure() {
+    return Await.failure(running().server().member().terminated());
+  }
+
   private Running running() {
     return Objects.requireNonNull(running);
   }

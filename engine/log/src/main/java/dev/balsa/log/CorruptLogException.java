@@ -26,8 +26,8 @@ public final class CorruptLogException extends IOException {
             + ": "
             + reason
             + ". Acknowledged entries may be lost, so this member cannot continue. If "
-            + "other members are healthy, move this data directory aside and rejoin as a "
-            + "new member; if this is the only member, restore a backup or use 'balsa restore "
+            + "other members are healthy, rejoin as a new member with --rejoin (rejoin() in the "
+            + "library); if this is the only member, restore a backup or use 'balsa restore "
             + "--salvage'. Run 'balsa log verify' to see which data is intact.");
     this.file = file;
     this.offset = offset;

@@ -85,7 +85,7 @@ public final class PeerStore implements NetListener, AutoCloseable {
               + ", or its log, was deleted, renamed, replaced, or unmounted while the "
               + "member was running. The member has stopped to avoid losing acknowledged "
               + "writes. Restore the directory and restart the member; if that is not "
-              + "possible, start it with --rejoin or add it as a new member.";
+              + "possible, start it with --rejoin or remove it and add a new member.";
       LOG.log(Level.ERROR, text);
       fenced.complete(new FencedException(text, true));
     }

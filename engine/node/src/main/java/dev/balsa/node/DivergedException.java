@@ -21,7 +21,7 @@ public final class DivergedException extends RuntimeException {
             + ". Its state machine is not deterministic, or its memory is faulty. Copy "
             + "its data directory for diagnosis, then restart the member to replay its "
             + "log. If it stops again, its snapshot is also corrupt: move the directory "
-            + "aside and add the member as a new member");
+            + "aside, and start the member with --rejoin (rejoin() in the library)");
     this.divergence = divergence;
   }
 

@@ -30,8 +30,8 @@ public final class EntriesLostException extends RuntimeException {
             + ", up to entry "
             + matchIndex
             + ": the disk lost them, or the data directory was restored from an old "
-            + "copy. Do not restart a member on this directory; move it aside and add "
-            + "the member as a new member",
+            + "copy. The member cannot continue with this data; start it with --rejoin (rejoin() "
+            + "in the library)",
         null,
         false,
         false);

@@ -18,8 +18,8 @@ public final class RemovedException extends RuntimeException {
             + MemberId.text(member)
             + " was removed from the cluster by entry "
             + index
-            + "; its data directory can be deleted, and its ID can be reused with a new "
-            + "directory",
+            + "; its data directory can be deleted. To bring the member back, start it with an "
+            + "empty directory once it has been added again",
         null,
         false,
         false);

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ReplicaReplacementTest {
-  private final long first = MemberId.successor(3, () -> 1L << 20);
-  private final long second = MemberId.successor(3, () -> 1L << 21);
+  private final long first = MemberId.successor(3, () -> 1L << 35);
+  private final long second = MemberId.successor(3, () -> 1L << 36);
 
   private static Configuration staging(List<Long> voters, List<Long> next) {
     return new Configuration(voters, List.of(), List.of(), next, List.of());
@@ -125,7 +125,7 @@ class ReplicaReplacementTest {
 
   @Test
   void mergesJoinRequestIntoStagingChange() {
-    long two = MemberId.successor(2, () -> 1L << 20);
+    long two = MemberId.successor(2, () -> 1L << 35);
     requestJoin(first);
     pass(SILENT_MILLIS);
     requestJoin(first);

@@ -79,7 +79,7 @@ public final class RejoinSteps {
     Objects.requireNonNull(story.world().machine(at).process())
         .transport()
         .replacementHandler()
-        .joinRequestedByMistake(MemberId.successor(number, () -> 1L << 20));
+        .joinRequestedByMistake(MemberId.successor(number, () -> 1L << 35));
   }
 
   /** Returns the number of join requests rejected because the replaced member was still active. */

@@ -7,6 +7,8 @@ import java.nio.file.Path;
 /** Thrown if a data directory cannot be used. The directory is left unchanged. */
 public final class DataDirectoryException extends IOException {
   private static final long serialVersionUID = 1;
+  private static final String REJOIN =
+      "rejoin as a new member with --rejoin (rejoin() in the library).";
 
   /** The reason why a data directory cannot be used. */
   public sealed interface Problem {
@@ -106,17 +108,18 @@ public final class DataDirectoryException extends IOException {
               + corrupt.file()
               + " "
               + corrupt.reason()
-              + ". Move the directory aside and rejoin as a new member.";
+              + ". If other members are healthy, "
+              + REJOIN;
       case Problem.OtherVersion other -> "was not changed: " + other.reason() + ".";
       case Problem.IdentityMissing missing ->
           "contains a log ("
               + missing.logFile()
-              + ") but no identity. Restore the two identity files, or move the "
-              + "directory aside and rejoin as a new member.";
+              + ") but no identity. Restore the two identity files, or "
+              + REJOIN;
       case Problem.LogMissing() ->
           "has lost its log: the member has run before, but no segment files remain, "
-              + "so it cannot vote safely. Restore the segments, or move the directory aside "
-              + "and rejoin as a new member.";
+              + "so it cannot vote safely. Restore the segments, or "
+              + REJOIN;
       case Problem.Fenced fenced -> fenced.fencedDirectory().text();
       case Problem.NotWritable not ->
           "cannot be used: "

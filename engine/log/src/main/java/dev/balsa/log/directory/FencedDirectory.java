@@ -51,8 +51,8 @@ public record FencedDirectory(Cause cause, long by) {
     return "was permanently "
         + reason()
         + ", so votes or entries may be lost. If the cluster has a majority without this "
-        + "directory, move it aside and rejoin as a new member; another process that runs as "
-        + "this member can continue. If not, as when all disks were restored from copies, stop "
+        + "directory, rejoin as a new member with --rejoin (rejoin() in the library), unless "
+        + "another process runs as this member, which can continue. If not, as when all disks were restored from copies, stop "
         + "all members and create a new cluster from one directory, which may be this one: see "
         + "'balsa recover --help' and --force-new-cluster.";
   }

@@ -10,16 +10,44 @@ import java.util.function.LongSupplier;
  */
 public final class MemberId {
   /*
-   * Bit 47 marks a replacement, the 31 bits below it are random, and the low 16 bits are the member
-   * number. Such an ID fits in the 53 bits of a JSON number.
+   * Bit 52 marks a replacement, the 21 bits below it are random, and the low 31 bits are the member
+   * number. Such an ID fits in the 53 bits of a JSON number. The number has the larger share: it
+   * must differ from that of every member that the cluster has ever had, whereas the random part
+   * must differ only among the directories of one member.
    */
-  /** The highest member number that supports replacement. */
-  public static final long NUMBER_MAX = 0xffff;
+  /** The highest member number. */
+  public static final long NUMBER_MAX = 0x7fff_ffff;
 
-  private static final long MARK = 1L << 47;
-  private static final int NUMBER_BITS = 16;
+  /** The lowest number that {@link #randomNumber} returns. Lower ones are left to operators. */
+  private static final long RANDOM_NUMBER_MIN = 1_000_000;
+
+  private static final long MARK = 1L << 52;
+  private static final int NUMBER_BITS = 31;
 
   private MemberId() {}
+
+  /**
+   * Checks a member number.
+   *
+   * @return the number
+   * @throws IllegalArgumentException unless it is from 1 to {@value #NUMBER_MAX}
+   */
+  public static long checkNumber(long number) {
+    if (number < 1 || number > NUMBER_MAX) {
+      throw new IllegalArgumentException(
+          "invalid member ID " + number + ": it must be from 1 to " + NUMBER_MAX);
+    }
+    return number;
+  }
+
+  /**
+   * Draws the number of a new member for which the operator has chosen none. It is random because
+   * it should not repeat that of a removed member, which the log does not retain.
+   */
+  public static long randomNumber(LongSupplier random) {
+    return RANDOM_NUMBER_MIN
+        + Math.floorMod(random.getAsLong(), NUMBER_MAX + 1 - RANDOM_NUMBER_MIN);
+  }
 
   /**
    * Creates an ID for a member's replacement data directory.
@@ -29,13 +57,7 @@ public final class MemberId {
    * @throws IllegalArgumentException if the number is out of range
    */
   public static long successor(long number, LongSupplier random) {
-    if (number < 1 || number > NUMBER_MAX) {
-      throw new IllegalArgumentException(
-          "member "
-              + number
-              + " cannot rejoin automatically: its number must be from 1 to "
-              + NUMBER_MAX);
-    }
+    checkNumber(number);
     return MARK | (random.getAsLong() & (MARK - 1) & ~NUMBER_MAX) | number;
   }
 
@@ -44,12 +66,7 @@ public final class MemberId {
    * directory.
    */
   public static boolean isSuccessor(long id) {
-    return id >>> 47 == 1;
-  }
-
-  /** Returns whether a member can have a {@link #successor}. */
-  public static boolean isReplaceable(long id) {
-    return number(id) <= NUMBER_MAX;
+    return (id & -MARK) == MARK;
   }
 
   /** Returns the configured member number for an ID. */
@@ -66,11 +83,11 @@ public final class MemberId {
 
   /**
    * Formats an ID for display: the member number, plus the random part for a replacement, as in
-   * {@code 3~1f2e3d4c}.
+   * {@code 3~1f2e3d}.
    */
   public static String text(long id) {
     return isSuccessor(id)
-        ? String.format("%d~%08x", number(id), (id & ~MARK) >>> NUMBER_BITS)
+        ? String.format("%d~%06x", number(id), (id & ~MARK) >>> NUMBER_BITS)
         : Long.toString(id);
   }
 }

@@ -70,7 +70,8 @@ class HandshakeTest {
           three,
           RejectionReason.WRONG_MEMBER,
           "expected member id 2, got 3; member 1 uses the address of member 3 for member 2;"
-              + " correct its peer addresses");
+              + " correct its peer addresses, or, if a new member was added at this address, start"
+              + " that member with an empty data directory");
     }
   }
 
@@ -85,8 +86,9 @@ class HandshakeTest {
           one,
           three,
           RejectionReason.UNKNOWN_MEMBER,
-          "expected a member of [2], got 1; member 3 has no address for it; add it to the cluster"
-              + " first");
+          "expected a member of [2], got 1; member 3 has no address for it; a new member must be"
+              + " added to the cluster first, and a removed one must be added again and start with"
+              + " an empty data directory");
     }
   }
 
@@ -138,7 +140,7 @@ class HandshakeTest {
             RejectionReason.DIRECTORY_CHANGED,
             "expected data directory id of member 2 0000000000000d02, got 0000000000000abc; its"
                 + " data directory was replaced; a member with an emptied directory must join as"
-                + " a new member");
+                + " a new member: start it with --rejoin (rejoin() in the library)");
         Rejected dialed =
             one.awaitRejection(Direction.OUTBOUND, false, RejectionReason.DIRECTORY_CHANGED);
         assertThat(

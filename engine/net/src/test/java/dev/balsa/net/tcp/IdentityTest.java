@@ -73,11 +73,11 @@ class IdentityTest {
   @Test
   void rejectsReplacementUntilItIsConfigured() {
     Identity successor =
-        new Identity(Members.CLUSTER, MemberId.successor(2, () -> 5L << 16), 0xabc, 1, List.of(9L));
+        new Identity(Members.CLUSTER, MemberId.successor(2, () -> 5L << 31), 0xabc, 1, List.of(9L));
     try (Node one = members.node(1).start();
         Node two = node(successor, List.of()).start()) {
       two.awaitRejection(Direction.OUTBOUND, true, RejectionReason.UNKNOWN_MEMBER);
-      one.awaitEvent("joinRequested 2~00000005");
+      one.awaitEvent("joinRequested 2~000005");
       assertThat(one.transport().isConnected(successor.memberId())).isFalse();
     }
   }
@@ -88,8 +88,8 @@ class IdentityTest {
    */
   @Test
   void rejectsSupersededDirectoryWithoutFencing() {
-    long later = MemberId.successor(2, () -> 5L << 16);
-    for (long own : new long[] {1, MemberId.successor(1, () -> 7L << 16)}) {
+    long later = MemberId.successor(2, () -> 5L << 31);
+    for (long own : new long[] {1, MemberId.successor(1, () -> 7L << 31)}) {
       NetSettings settings =
           NetSettings.of(
                   Members.identity(own, 1), members.address(1), Map.of(later, members.address(3)))
@@ -101,9 +101,9 @@ class IdentityTest {
                 two.awaitRejection(Direction.OUTBOUND, true, RejectionReason.DIRECTORY_REPLACED)
                     .text())
             .isEqualTo(
-                "expected member 2~00000005, which has replaced the original data directory, got"
+                "expected member 2~000005, which has replaced the original data directory, got"
                     + " 2; start it with --rejoin (rejoin() in the library) and an"
-                    + " empty directory, or add it as a new member");
+                    + " empty directory, or remove it and add a new member");
         one.awaitRejection(Direction.INBOUND, false, RejectionReason.DIRECTORY_REPLACED);
         assertThat(two.count("retired")).isZero();
         assertThat(one.count("joinRequested")).isZero();

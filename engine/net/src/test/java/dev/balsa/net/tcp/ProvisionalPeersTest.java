@@ -28,9 +28,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @SystemTest
 class ProvisionalPeersTest {
-  private static final long FIRST = MemberId.successor(2, () -> 5L << 16);
-  private static final long SECOND = MemberId.successor(2, () -> 6L << 16);
-  private static final long OF_ONE = MemberId.successor(1, () -> 7L << 16);
+  private static final long FIRST = MemberId.successor(2, () -> 5L << 31);
+  private static final long SECOND = MemberId.successor(2, () -> 6L << 31);
+  private static final long OF_ONE = MemberId.successor(1, () -> 7L << 31);
 
   private final Members members = new Members(4);
 
@@ -91,7 +91,7 @@ class ProvisionalPeersTest {
         Node two = returned(FIRST, 1L, 3L, FIRST).start()) {
       two.awaitConnected(3);
       three.awaitConnected(FIRST);
-      three.awaitEvent("joinRequested 2~00000005");
+      three.awaitEvent("joinRequested 2~000005");
       two.send(3, Members.heartbeat(FIRST, 3, 1));
       three.awaitMessages(1);
       three.send(FIRST, Members.heartbeat(3, FIRST, 2));
@@ -142,7 +142,7 @@ class ProvisionalPeersTest {
       try (Node three = three(2).start();
           Node two = returned(FIRST, voters.toArray(Long[]::new)).start()) {
         two.awaitRejection(Direction.OUTBOUND, true, RejectionReason.UNKNOWN_MEMBER);
-        three.awaitEvent("joinRequested 2~00000005");
+        three.awaitEvent("joinRequested 2~000005");
         assertThat(three.transport().status()).containsOnlyKeys(1L, 2L);
       }
     }
@@ -150,12 +150,12 @@ class ProvisionalPeersTest {
 
   @Test
   void rejectsPeerThatExpectsAnotherDirectory() throws IOException {
-    long later = MemberId.successor(3, () -> 8L << 16);
+    long later = MemberId.successor(3, () -> 8L << 31);
     try (Node three = node(later, Map.of(2L, members.address(2))).start();
         RawPeer first = RawPeer.dial(members.address(3))) {
       first.send(FrameType.HELLO, RawPeer.namedHello(identity(FIRST), 3)::encode);
       assertThat(first.rejection().reason()).isEqualTo(RejectionReason.UNKNOWN_MEMBER);
-      three.awaitEvent("joinRequested 2~00000005");
+      three.awaitEvent("joinRequested 2~000005");
       assertThat(three.transport().status()).containsOnlyKeys(2L);
     }
   }
@@ -231,7 +231,7 @@ class ProvisionalPeersTest {
   void repeatsJoinRequestUntilProvisionalPeerDisconnects() throws IOException {
     try (Node three = three(2).start()) {
       try (RawPeer first = provisional(FIRST)) {
-        three.awaitEvent("joinRequested 2~00000005", 3);
+        three.awaitEvent("joinRequested 2~000005", 3);
         assertThat(first).isNotNull();
         assertThat(three.transport().status()).containsOnlyKeys(1L, 2L, FIRST);
       }

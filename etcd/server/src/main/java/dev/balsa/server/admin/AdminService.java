@@ -198,7 +198,7 @@ public final class AdminService {
 
   private List<MemberUrl> urls(long id, String address) {
     try {
-      Member parsed = Member.of(id, address);
+      Member parsed = Member.of(MemberId.number(id), address);
       return List.of(new MemberUrl(cluster.peersUseTls(), parsed.host(), parsed.port()));
     } catch (IllegalArgumentException malformed) {
       throw invalid(String.valueOf(malformed.getMessage()));

@@ -76,7 +76,8 @@ final class Diagnosis {
     }
     if (members.isNone()) {
       lines.add(
-          "This member is waiting to be added: run 'balsa member add "
+          "No leader has contacted this member. If the cluster lists it, check that there is a "
+              + "leader and that it can reach the listed address. If not, run 'balsa member add "
               + status.member()
               + " HOST:PORT' against an existing member.");
       return;

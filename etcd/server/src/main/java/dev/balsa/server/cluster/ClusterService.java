@@ -33,15 +33,6 @@ import java.util.function.Function;
 
 /** etcd's Cluster service. Any member can serve all of its methods. Thread-safe. */
 public final class ClusterService {
-  /**
-   * The minimum ID of a new member. IDs are random because they must never be reused and the log
-   * does not retain removed members. The range is below that of replacements; see {@link
-   * dev.balsa.log.directory.MemberId}.
-   */
-  private static final long NEW_ID_MIN = 1L << 44;
-
-  private static final long NEW_ID_BOUND = 1L << 47;
-
   private final ServedMember member;
   private final StoreAccess store;
   private final LeaderChanges leader;
@@ -94,7 +85,7 @@ public final class ClusterService {
   }
 
   private void add(Call call, MemberAddRequest request) {
-    long id = ThreadLocalRandom.current().nextLong(NEW_ID_MIN, NEW_ID_BOUND);
+    long id = MemberId.randomNumber(ThreadLocalRandom.current()::nextLong);
     Kind kind = request.getIsLearner() ? Kind.ADD_LEARNER : Kind.ADD_VOTER;
     change(
         call,

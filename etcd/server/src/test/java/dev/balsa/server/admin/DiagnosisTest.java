@@ -258,7 +258,8 @@ class DiagnosisTest {
                 + "receiving the log.");
     assertThat(Diagnosis.lines(status(RoleName.FOLLOWER, 0, none, false), List.of()))
         .containsExactly(
-            "This member is waiting to be added: run 'balsa member add 1 HOST:PORT' "
-                + "against an existing member.");
+            "No leader has contacted this member. If the cluster lists it, check that there is a "
+                + "leader and that it can reach the listed address. If not, run 'balsa member add "
+                + "1 HOST:PORT' against an existing member.");
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class EtcdIdsTest {
   private static final List<Long> MEMBERS =
-      List.of(1L, 2L, 3L, 4L, 1L << 45, MemberId.successor(2, () -> -1));
+      List.of(1L, 2L, 3L, 4L, MemberId.NUMBER_MAX, MemberId.successor(2, () -> -1));
 
   private final EtcdIds ids = cluster("etcd-cluster-1");
 

@@ -11,6 +11,7 @@ import dev.balsa.core.Check;
 import dev.balsa.core.Settings;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.directory.Volume;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsFiles;
@@ -64,7 +65,7 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
     long next = 1;
     for (String address : addresses) {
       String[] parts = address.strip().split("=", 2);
-      if (parts.length == 2 && parts[0].matches("[0-9]{1,9}")) {
+      if (parts.length == 2 && parts[0].matches("[0-9]{1,10}")) {
         next = Long.parseLong(parts[0]);
       } else if (parts.length == 2) {
         throw new IllegalArgumentException(
@@ -79,10 +80,7 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
 
   @Override
   public MemberBuilder id(long id) {
-    if (id < 1) {
-      throw new IllegalArgumentException("invalid member ID " + id + ": IDs start at 1");
-    }
-    this.id = id;
+    this.id = MemberId.checkNumber(id);
     return this;
   }
 

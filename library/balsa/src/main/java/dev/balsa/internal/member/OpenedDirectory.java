@@ -9,7 +9,6 @@ import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.BalsaStartException.Kind;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.directory.DataDirectory;
-import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.segments.SegmentedLog;
 import java.io.IOException;
@@ -43,16 +42,6 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
           || cluster.members().size() == 1
           || !isDataLoss(lost)) {
         throw lost;
-      }
-      if (!MemberId.isReplaceable(member)) {
-        throw new BalsaStartException(
-            lost.kind(),
-            lost.getMessage()
-                + (" This member cannot rejoin, because its number is above %d: remove it from the cluster"
-                        + " (for a server, with 'balsa member remove %d'), delete %s, and add"
-                        + " a member with a lower number.")
-                    .formatted(MemberId.NUMBER_MAX, member, path),
-            lost);
       }
       String text =
           lost.getMessage()

@@ -105,7 +105,9 @@ class EmbeddedMemberBuilderTest {
     assertInvalid(() -> builder.members("a:1", "a:1"), "duplicate member address a:1");
     assertInvalid(() -> builder.members("a:1", "1=b:1"), "duplicate member ID 1");
     assertInvalid(() -> builder.members("one=a:1"), "ID=host:port");
-    assertInvalid(() -> builder.id(0), "IDs start at 1");
+    assertInvalid(() -> builder.id(0), "from 1 to 2147483647");
+    assertInvalid(() -> builder.id(1L << 31), "from 1 to 2147483647");
+    assertInvalid(() -> builder.members("2147483647=a:1", "b:1"), "from 1 to 2147483647");
     assertInvalid(() -> builder.clusterName(""), "cluster name");
     assertInvalid(() -> builder.listen("0.0.0.0"), "expected host:port");
     assertInvalid(() -> builder.electionTimeout(Duration.ZERO), "electionTimeout is 0 ms");

@@ -104,7 +104,7 @@ public record ClusterSearch(
       long id = MemberId.number(row.getId());
       String name = names.getOrDefault(row.getId(), "");
       if (name.isEmpty()) {
-        name = id <= MemberId.NUMBER_MAX ? Long.toString(id) : Long.toHexString(id);
+        name = Long.toString(id);
       }
       boolean isLearner = row.getKind().equals("learner") || row.getKind().equals("catching-up");
       members.put(

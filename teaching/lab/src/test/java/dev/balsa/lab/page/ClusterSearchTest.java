@@ -38,7 +38,7 @@ class ClusterSearchTest {
         members{id:1 address:'a:1' kind:'voter'}
         members{id:2 address:'a:2' kind:'voter'}
         members{id:3 address:'a:3' kind:'voter'}
-        members{id:17592186044416 address:'a:4' kind:'learner'}
+        members{id:1073741824 address:'a:4' kind:'learner'}
       }
       """;
 
@@ -85,7 +85,7 @@ class ClusterSearchTest {
             new ObservedMember(1, "infra1", "a:1", false, one),
             new ObservedMember(2, "2", "a:2", false, null),
             new ObservedMember(3, "3", "a:3", false, null),
-            new ObservedMember(1L << 44, "100000000000", "a:4", true, null));
+            new ObservedMember(1L << 30, "1073741824", "a:4", true, null));
     assertThat(found.clusters()).containsExactly(Map.entry(one, "00000000000000c1"));
     assertThat(found.unreachable()).containsOnlyKeys(unused, other);
     assertThat(found.unreachable().get(unused)).contains("refused");

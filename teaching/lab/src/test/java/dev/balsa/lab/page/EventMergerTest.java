@@ -204,7 +204,7 @@ class EventMergerTest {
 
   @Test
   void randomMemberIdGetsFirstFreeNumber() {
-    long random = 1L << 45;
+    long random = 1L << 30;
     take(1, -2, "\"kind\":\"leader\",\"leader\":2");
     take(random, -1, "\"kind\":\"leader\",\"leader\":" + random);
     assertThat(merger.release(LATER).getLast()).contains("\"node\":3,\"leader\":3");
