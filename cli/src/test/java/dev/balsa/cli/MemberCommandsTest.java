@@ -200,7 +200,7 @@ class MemberCommandsTest {
     assertThat(Failure.of(rejected).code()).isEqualTo(ExitCode.CORRUPT);
 
     RaftNode third = group.start(3, SIZE - 1, "--rejoin").member().raftNode();
-    assertThat(group.run("explain").out()).contains("rejoining as 3~");
+    assertThat(group.run("explain").out()).containsPattern("rejoining as \\p{XDigit}+\\.");
     // This wait is long, and polling the node is much cheaper than running a command.
     Await.until("member 3 is admitted", () -> third.status().leader() != HardState.NONE);
     Await.until(
@@ -251,7 +251,8 @@ class MemberCommandsTest {
     Run late = group.run("member add 6 " + group.peer(4), "--timeout", "5");
     assertThat(late.code()).isEqualTo(8);
     assertThat(late.err()).contains("it will continue. Run 'balsa member list'");
-    assertThat(group.run("explain").out()).contains("Member 6 has not responded to this leader");
+    assertThat(group.run("explain").out())
+        .containsPattern("Member \\p{XDigit}+ has not responded to this leader");
 
     List<String> line = new ArrayList<>(Launch.java(Main.class).prefix());
     line.addAll(List.of("member", "add", "5", "127.0.0.1:1", "--endpoints"));

@@ -48,8 +48,8 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
     List<MemberUrl> others = new ArrayList<>();
     List<MemberUrl> own = new ArrayList<>();
     for (Member member : config.cluster().members()) {
-      MemberUrl url = new MemberUrl(security instanceof Security.Tls, member.host(), member.port());
-      (member.id() == config.member() ? own : others).add(url);
+      (member.id() == config.member() ? own : others)
+          .addAll(MemberUrl.allOf(security instanceof Security.Tls, member.address()));
     }
     return new ExistingCluster(others, own, security);
   }
@@ -132,7 +132,7 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
     if (cluster.started().contains(id)) {
       throw lostData(cluster, id);
     }
-    if (id == 0 || id > others.size() + 1) {
+    if (id == 0 || id > cluster.aliases().size()) {
       throw new Failure(
           ExitCode.OTHER_MEMBERS,
           "The cluster is already running, and this member is no longer one of its initial "

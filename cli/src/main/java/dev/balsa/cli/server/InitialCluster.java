@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /**
  * The value of {@code --initial-cluster}. Members are numbered from 1 in name order.
  *
- * @param urls the peer URLs by member name; peers dial the first URL of each member
+ * @param urls the peer URLs by member name
  */
 public record InitialCluster(SortedMap<String, List<MemberUrl>> urls) {
   /** The default of {@code --initial-cluster-token}. */
@@ -45,7 +45,7 @@ public record InitialCluster(SortedMap<String, List<MemberUrl>> urls) {
   public List<Member> members() {
     List<Member> members = new ArrayList<>();
     urls.values()
-        .forEach(own -> members.add(Member.of(members.size() + 1, own.getFirst().address())));
+        .forEach(own -> members.add(Member.of(members.size() + 1, MemberUrl.addressOf(own))));
     return members;
   }
 

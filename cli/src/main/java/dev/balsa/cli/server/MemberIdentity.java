@@ -58,7 +58,7 @@ record MemberIdentity(
     long number = MemberId.number(stored.identity().memberId());
     List<Member> alone =
         List.of(
-            Member.of(number, flags.urls(Flag.INITIAL_ADVERTISE_PEER_URLS).getFirst().address()));
+            Member.of(number, MemberUrl.addressOf(flags.urls(Flag.INITIAL_ADVERTISE_PEER_URLS))));
     List<Member> members =
         stored.startedWith().stream()
             .map(each -> Member.of(each.member(), each.address()))
@@ -175,11 +175,11 @@ record MemberIdentity(
         : InitialCluster.parse(list);
   }
 
-  /** Returns the first peer URL of each other member in {@code --initial-cluster}. */
+  /** Returns the peer URLs of the other members in {@code --initial-cluster}. */
   static List<MemberUrl> others(Flags flags) {
     Map<String, List<MemberUrl>> urls = initial(flags).urls();
     List<MemberUrl> own = urls.get(flags.text(Flag.NAME));
-    return urls.values().stream().filter(each -> !each.equals(own)).map(List::getFirst).toList();
+    return urls.values().stream().filter(each -> !each.equals(own)).flatMap(List::stream).toList();
   }
 
   /** Returns whether two URLs may name one port. A new pod's name is often not yet resolvable. */

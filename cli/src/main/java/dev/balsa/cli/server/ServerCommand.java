@@ -2,6 +2,7 @@ package dev.balsa.cli.server;
 
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.BalsaStartException.Kind;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.node.Build;
 import dev.balsa.node.RemovedException;
@@ -9,7 +10,9 @@ import dev.balsa.server.ExitCode;
 import dev.balsa.server.MemberStoppedException;
 import dev.balsa.server.Server;
 import dev.balsa.server.ServerConfig;
+import dev.balsa.server.cluster.MemberNames;
 import dev.balsa.server.config.Version;
+import dev.balsa.server.rpc.EtcdIds;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.security.Security;
@@ -152,9 +155,13 @@ public final class ServerCommand implements Callable<Integer> {
   private static void serve(Flags flags, ServerLog log, ServerConfig config)
       throws IOException, InterruptedException {
     ExistingCluster peers = ExistingCluster.of(config);
+    MemberConfig cluster = config.cluster();
+    MemberNames names = new MemberNames(new EtcdIds(cluster.clusterId(), cluster.part().aliases()));
+    names.assume(config.member(), flags.text(Flag.NAME));
+    log.use(names);
     MemberIdentity former;
     try {
-      Server.run(config, new ServerProcess(flags, log, peers));
+      Server.run(config.with(cluster.observer(names)), new ServerProcess(flags, log, peers, names));
       return;
     } catch (ServerProcess.ClusterFoundException found) {
       former = found.identity;

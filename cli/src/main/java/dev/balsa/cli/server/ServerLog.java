@@ -2,6 +2,7 @@ package dev.balsa.cli.server;
 
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.server.cluster.MemberNames;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
@@ -34,6 +36,7 @@ public final class ServerLog extends Handler {
   private final List<PrintStream> outputs = new ArrayList<>();
   private final List<AsyncOutputStream> files = new ArrayList<>();
   private final boolean isJson;
+  private volatile UnaryOperator<String> naming = UnaryOperator.identity();
 
   private ServerLog(boolean isJson) {
     this.isJson = isJson;
@@ -101,6 +104,11 @@ public final class ServerLog extends Handler {
     return new PrintStream(stream, true, StandardCharsets.UTF_8);
   }
 
+  /** Calls the members by these names in all further lines. */
+  void use(MemberNames names) {
+    naming = names::in;
+  }
+
   static void info(String line) {
     LOG.log(System.Logger.Level.INFO, line);
   }
@@ -133,7 +141,7 @@ public final class ServerLog extends Handler {
           case "INFO" -> "info";
           default -> "debug";
         };
-    write(line.getInstant(), level, String.valueOf(line.getLoggerName()), text);
+    write(line.getInstant(), level, String.valueOf(line.getLoggerName()), naming.apply(text));
   }
 
   private void write(Instant instant, String level, String caller, String text) {

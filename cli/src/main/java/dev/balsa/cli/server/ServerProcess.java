@@ -9,6 +9,7 @@ import dev.balsa.node.NodeStatus;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.Server;
 import dev.balsa.server.audit.AuditLog;
+import dev.balsa.server.cluster.MemberNames;
 import dev.balsa.server.rpc.EtcdIds;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +35,11 @@ final class ServerProcess implements Server.Lifecycle {
   private final ExistingCluster peers;
   private final Flags flags;
   private final ServerLog log;
+  private final MemberNames names;
   private volatile @Nullable CommandObserver observer;
 
-  ServerProcess(Flags flags, ServerLog log, ExistingCluster peers) {
+  ServerProcess(Flags flags, ServerLog log, ExistingCluster peers, MemberNames names) {
+    this.names = names;
     this.peers = peers;
     this.flags = flags;
     this.log = log;
@@ -45,8 +48,9 @@ final class ServerProcess implements Server.Lifecycle {
   @Override
   public void started(Server server) throws InterruptedException {
     observer = server.member().store().observer();
+    names.of(server.member().store());
     EtcdIds ids = new EtcdIds(server.member().identity().clusterId(), server.member().aliases());
-    describe(server.member(), ids);
+    describe(server.member());
     Thread warmUp = Thread.ofPlatform().daemon().name("balsa-warm-up").start(server::warmUp);
     if (flags.isOn(Flag.REJOIN)) {
       searchForCluster(server.member().raftNode());
@@ -88,18 +92,17 @@ final class ServerProcess implements Server.Lifecycle {
         && !status.members().configuration().isNone();
   }
 
-  private void describe(EmbeddedMember member, EtcdIds ids) {
+  private void describe(EmbeddedMember member) {
     Build build = member.raftNode().settings().build();
     ServerLog.info(
         "running Balsa %s, whose highest cluster level is %d"
             .formatted(build.version(), build.highestLevel()));
     long id = member.identity().memberId();
     ServerLog.info(
-        "%s is member %s (%x in etcdctl); clients at %s, peers at %s, data in %s, pid %d"
+        "this is member %s, whose number is %d; clients at %s, peers at %s, data in %s, pid %d"
             .formatted(
-                flags.text(Flag.NAME),
                 MemberId.text(id),
-                ids.toEtcd(id),
+                MemberId.number(id),
                 flags.text(Flag.LISTEN_CLIENT_URLS),
                 flags.text(Flag.LISTEN_PEER_URLS),
                 flags.dataDirectory().toAbsolutePath().normalize(),

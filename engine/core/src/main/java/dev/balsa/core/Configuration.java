@@ -48,7 +48,8 @@ public record Configuration(
   public static final int LEARNERS_MAX = 16;
 
   /**
-   * The maximum length of an address in UTF-8 bytes, enough for a host name, a colon and a port.
+   * The maximum length of an address in UTF-8 bytes, enough for a host name, a colon and a port. A
+   * driver that lists several network addresses in one must fit them all.
    */
   public static final int ADDRESS_BYTES_MAX = 300;
 

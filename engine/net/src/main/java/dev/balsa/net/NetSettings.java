@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The settings of a transport.
@@ -18,8 +19,9 @@ import java.util.TreeMap;
  * @param identity this member's identity
  * @param bind the address to listen on; port 0 selects an ephemeral port (see {@link
  *     dev.balsa.net.tcp.TcpTransport#boundAddress()})
- * @param peers the addresses of the other members. An entry for this member is ignored, so all
- *     members can share one list. An unresolved address is resolved on every dial
+ * @param peers the addresses of each other member, which are dialed in turn until one connects. An
+ *     entry for this member is ignored, so all members can share one list. An unresolved address is
+ *     resolved on every dial
  * @param limits the limits and timeouts
  * @param security how members authenticate each other
  * @param cluster the cluster name used in certificates (see {@link CertificateNames#member});
@@ -31,7 +33,7 @@ import java.util.TreeMap;
 public record NetSettings(
     Identity identity,
     InetSocketAddress bind,
-    Map<Long, InetSocketAddress> peers,
+    Map<Long, List<InetSocketAddress>> peers,
     NetLimits limits,
     Security security,
     String cluster,
@@ -71,32 +73,44 @@ public record NetSettings(
    *
    * @throws IllegalArgumentException if a member ID is not positive or two members share an address
    */
-  public static Map<Long, InetSocketAddress> others(
-      Identity identity, Map<Long, InetSocketAddress> peers) {
-    Map<Long, InetSocketAddress> others = new TreeMap<>(peers);
+  public static Map<Long, List<InetSocketAddress>> others(
+      Identity identity, Map<Long, List<InetSocketAddress>> peers) {
+    Map<Long, List<InetSocketAddress>> others = new TreeMap<>(peers);
     others.keySet().removeIf(member -> MemberId.isSameNumber(member, identity.memberId()));
     Map<InetSocketAddress, Long> members = new HashMap<>();
-    others.forEach((member, address) -> {
-      if (member <= 0) {
-        throw new IllegalArgumentException(
-            "invalid member ID " + member + " at " + address + ": must be positive");
+    others.replaceAll((member, addresses) -> List.copyOf(addresses));
+    others.forEach((member, addresses) -> {
+      if (addresses.isEmpty()) {
+        throw new IllegalArgumentException("member " + member + " has no address");
       }
-      Long same = members.put(address, member);
-      if (same != null) {
-        throw new IllegalArgumentException(
-            "members " + same + " and " + member + " share the address " + address);
+      for (InetSocketAddress address : addresses) {
+        if (member <= 0) {
+          throw new IllegalArgumentException(
+              "invalid member ID " + member + " at " + address + ": must be positive");
+        }
+        Long same = members.put(address, member);
+        if (same != null) {
+          throw new IllegalArgumentException(
+              "members " + same + " and " + member + " share the address " + address);
+        }
       }
     });
     return Collections.unmodifiableMap(others);
   }
 
-  /** Returns loopback-only settings with the default limits. */
+  /** Converts peers that have one address each to the form of {@link #peers}. */
+  public static Map<Long, List<InetSocketAddress>> listed(Map<Long, InetSocketAddress> peers) {
+    return peers.entrySet().stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, each -> List.of(each.getValue())));
+  }
+
+  /** Returns loopback-only settings with the default limits, and one address for each peer. */
   public static NetSettings of(
       Identity identity, InetSocketAddress bind, Map<Long, InetSocketAddress> peers) {
     return new NetSettings(
         identity,
         bind,
-        peers,
+        listed(peers),
         NetLimits.DEFAULT,
         new Security.LoopbackOnly(),
         "",
@@ -112,7 +126,7 @@ public record NetSettings(
   public static NetSettings of(
       Identity identity,
       InetSocketAddress bind,
-      Map<Long, InetSocketAddress> peers,
+      Map<Long, List<InetSocketAddress>> peers,
       Security security,
       String cluster) {
     return new NetSettings(

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A snapshot of the state of the connections to one member.
  *
  * @param member the member ID
- * @param address the address that is dialed
+ * @param address the address of the outbound connection, or else of the last attempt
  * @param state the state of the outbound connection
  * @param connectedSince when the outbound connection was established, or null if there is none
  * @param inbound whether there is an inbound connection from the member

@@ -9,6 +9,7 @@ import dev.balsa.kv.requests.MemberAttributesRequest;
 import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.net.Security;
 import dev.balsa.node.driver.RaftNode;
+import dev.balsa.server.cluster.MemberUrl;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 
@@ -54,8 +55,10 @@ public record Advertisement(String name, List<String> clientUrls, List<String> p
     }
     String address =
         member.raftNode().status().members().configuration().address(member.identity().memberId());
-    return List.of(
-        (peers instanceof Security.Tls ? "https://" : "http://")
-            + (address.isEmpty() ? member.self().address() : address));
+    return MemberUrl.allOf(
+            peers instanceof Security.Tls, address.isEmpty() ? member.self().address() : address)
+        .stream()
+        .map(MemberUrl::toString)
+        .toList();
   }
 }

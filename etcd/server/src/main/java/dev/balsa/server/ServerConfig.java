@@ -68,4 +68,9 @@ public record ServerConfig(
     Listener listener = new Listener(Serves.EVERYTHING, clients, new Security.LoopbackOnly());
     return new ServerConfig(cluster, member, List.of(listener), List.of(), settings, null);
   }
+
+  /** Returns a copy with another configuration of the member. */
+  public ServerConfig with(MemberConfig newCluster) {
+    return new ServerConfig(newCluster, member, listeners, peerAddresses, settings, advertisement);
+  }
 }

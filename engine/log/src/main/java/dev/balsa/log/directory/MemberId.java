@@ -73,4 +73,17 @@ public final class MemberId {
         ? String.format("%d~%08x", number(id), (id & ~MARK) >>> NUMBER_BITS)
         : Long.toString(id);
   }
+
+  /**
+   * Reverses {@link #text}.
+   *
+   * @throws IllegalArgumentException if the text is not an ID
+   */
+  public static long parse(String text) {
+    String[] parts = text.split("~", 2);
+    long number = Long.parseLong(parts[0]);
+    return parts.length == 1
+        ? number
+        : successor(number, () -> Long.parseLong(parts[1], 16) << NUMBER_BITS);
+  }
 }

@@ -147,7 +147,8 @@ final class Acceptor {
     inbound.connection().suspend();
     List<String> hosts =
         net.peers().values().stream()
-            .map(peer -> peer.status(false).address().getHostString())
+            .flatMap(peer -> peer.addresses().stream())
+            .map(InetSocketAddress::getHostString)
             .toList();
     Thread.ofPlatform()
         .daemon()

@@ -1,21 +1,25 @@
 package dev.balsa.net.tcp;
 
 import java.net.InetSocketAddress;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /**
- * Alternates between a member's primary address and an optional fallback. Modified on the event
- * loop; may be read by any thread.
+ * Selects which of a member's addresses to dial. It keeps an address for as long as that connects,
+ * and otherwise tries each in turn. Confined to the event loop unless noted otherwise.
  */
 final class DialAddress {
-  private InetSocketAddress primary;
-  private @Nullable InetSocketAddress fallback;
-  private volatile InetSocketAddress current;
+  private List<InetSocketAddress> all;
+  private InetSocketAddress current;
+  private volatile InetSocketAddress last;
 
-  DialAddress(InetSocketAddress named, @Nullable InetSocketAddress other) {
-    this.primary = named;
-    this.fallback = other;
-    this.current = named;
+  DialAddress(List<InetSocketAddress> all) {
+    this.all = all;
+    this.current = all.getFirst();
+    this.last = current;
+  }
+
+  List<InetSocketAddress> all() {
+    return all;
   }
 
   /** Returns the address to dial next. */
@@ -23,20 +27,34 @@ final class DialAddress {
     return current;
   }
 
-  /** Updates the addresses and returns whether the primary address changed. */
-  boolean move(InetSocketAddress newNamed, @Nullable InetSocketAddress newOther) {
-    fallback = newOther;
-    if (newNamed.equals(primary)) {
-      return false;
-    }
-    primary = newNamed;
-    current = newNamed;
-    return true;
+  /** Returns the address of the last attempt that connected or failed. Thread-safe. */
+  InetSocketAddress last() {
+    return last;
   }
 
-  /** Switches to the other address after a failed attempt. */
+  /** Updates the addresses, and returns whether dialing starts over with the first one. */
+  boolean move(List<InetSocketAddress> addresses) {
+    boolean startsOver =
+        !addresses.contains(current) || !addresses.getFirst().equals(all.getFirst());
+    all = addresses;
+    if (startsOver) {
+      startOver();
+    }
+    return startsOver;
+  }
+
+  void startOver() {
+    current = all.getFirst();
+    last = current;
+  }
+
+  void connected() {
+    last = current;
+  }
+
+  /** Switches to the next address after a failed attempt. */
   void failed() {
-    InetSocketAddress next = fallback;
-    current = next != null && current.equals(primary) ? next : primary;
+    last = current;
+    current = all.get((all.indexOf(current) + 1) % all.size());
   }
 }

@@ -116,7 +116,7 @@ public final class Members {
     return new NetSettings(
         identity(member, 1),
         address(member),
-        addresses,
+        NetSettings.listed(addresses),
         QUICK,
         security,
         cluster,

@@ -35,18 +35,18 @@ final class ProvisionalPeers {
    * @param requestedNanos the time of its last join request
    */
   private record Peer(
-      Identity identity, long replaces, InetSocketAddress address, long requestedNanos) {
-    Peer at(InetSocketAddress newAddress) {
-      return new Peer(identity, replaces, newAddress, requestedNanos);
+      Identity identity, long replaces, List<InetSocketAddress> addresses, long requestedNanos) {
+    Peer at(List<InetSocketAddress> newAddresses) {
+      return new Peer(identity, replaces, newAddresses, requestedNanos);
     }
   }
 
   private final LinkedHashMap<Long, Peer> peers = new LinkedHashMap<>();
-  private Map<Long, InetSocketAddress> members = Map.of();
+  private Map<Long, List<InetSocketAddress>> members = Map.of();
 
   /** Adds the addresses of the provisional peers. */
-  void addTo(Map<Long, InetSocketAddress> all) {
-    peers.forEach((id, peer) -> all.put(id, peer.address()));
+  void addTo(Map<Long, List<InetSocketAddress>> all) {
+    peers.forEach((id, peer) -> all.put(id, peer.addresses()));
   }
 
   boolean contains(long member) {
@@ -69,8 +69,8 @@ final class ProvisionalPeers {
     return null;
   }
 
-  /** Returns the address of a provisional peer, or null if the peer is not eligible. */
-  @Nullable InetSocketAddress address(Hello theirs, long own) {
+  /** Returns the addresses of a provisional peer, or null if the peer is not eligible. */
+  @Nullable List<InetSocketAddress> addresses(Hello theirs, long own) {
     long id = theirs.identity().memberId();
     if (!theirs.named() || theirs.peerId() != own || members.containsKey(id)) {
       return null;
@@ -91,11 +91,14 @@ final class ProvisionalPeers {
   }
 
   /** Adds a provisional peer, or updates it. */
-  void admit(Identity identity, InetSocketAddress address, long nowNanos) {
+  void admit(Identity identity, List<InetSocketAddress> addresses, long nowNanos) {
     long id = identity.memberId();
     Peer peer =
         new Peer(
-            identity, Objects.requireNonNullElse(memberWithNumberOf(id), NONE), address, nowNanos);
+            identity,
+            Objects.requireNonNullElse(memberWithNumberOf(id), NONE),
+            addresses,
+            nowNanos);
     if (peers.replace(id, peer) == null) {
       evictSameNumber(id);
       peers.put(id, peer);
@@ -118,7 +121,7 @@ final class ProvisionalPeers {
    * Sets the members. A peer that has become a member is no longer provisional. A peer must
    * reconnect if the member that it replaces was removed, or if its number is no longer new.
    */
-  void setMembers(Map<Long, InetSocketAddress> newMembers) {
+  void setMembers(Map<Long, List<InetSocketAddress>> newMembers) {
     members = newMembers;
     peers
         .entrySet()
@@ -126,7 +129,8 @@ final class ProvisionalPeers {
             members.containsKey(each.getKey())
                 || each.getValue().replaces()
                     != Objects.requireNonNullElse(memberWithNumberOf(each.getKey()), NONE));
-    peers.replaceAll((id, peer) -> peer.at(members.getOrDefault(peer.replaces(), peer.address())));
+    peers.replaceAll(
+        (id, peer) -> peer.at(members.getOrDefault(peer.replaces(), peer.addresses())));
   }
 
   /** Removes a peer that has disconnected. */
@@ -145,7 +149,7 @@ final class ProvisionalPeers {
         return peer;
       }
       due.add(peer.identity());
-      return new Peer(peer.identity(), peer.replaces(), peer.address(), nowNanos);
+      return new Peer(peer.identity(), peer.replaces(), peer.addresses(), nowNanos);
     });
     return due;
   }

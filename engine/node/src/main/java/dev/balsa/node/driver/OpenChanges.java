@@ -10,6 +10,7 @@ import dev.balsa.node.MembershipView;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.Unknown;
 import dev.balsa.node.Transport;
+import dev.balsa.node.admission.MemberAddresses;
 import dev.balsa.node.turns.ApplierMessage;
 import dev.balsa.node.turns.NodeRequest.MemberChange;
 import dev.balsa.node.turns.RequestErrors;
@@ -146,10 +147,12 @@ final class OpenChanges {
     Map<String, Long> taken = new HashMap<>();
     addresses.forEach((member, address) -> {
       boolean stays = change.voters().contains(member) || change.learners().contains(member);
-      Long other = stays ? taken.put(address, member) : null;
-      if (other != null) {
-        throw new IllegalArgumentException(
-            "members " + other + " and " + member + " would have the same address " + address);
+      for (String each : MemberAddresses.split(address)) {
+        Long other = stays ? taken.put(each, member) : null;
+        if (other != null) {
+          throw new IllegalArgumentException(
+              "members " + other + " and " + member + " would have the same address " + each);
+        }
       }
     });
   }

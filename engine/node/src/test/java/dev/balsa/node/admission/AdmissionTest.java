@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Test;
  * the net module.
  */
 class AdmissionTest {
-  private static final Map<Long, InetSocketAddress> MEMBERS =
+  private static final Map<Long, List<InetSocketAddress>> MEMBERS =
       Map.of(
-          1L, InetSocketAddress.createUnresolved("a", 1),
-          2L, InetSocketAddress.createUnresolved("b", 1),
-          3L, InetSocketAddress.createUnresolved("c", 1));
+          1L, List.of(InetSocketAddress.createUnresolved("a", 1)),
+          2L, List.of(InetSocketAddress.createUnresolved("b", 1)),
+          3L, List.of(InetSocketAddress.createUnresolved("c", 1)));
 
   private static Admission member(long member, long bootstrapId) {
     return new Admission(

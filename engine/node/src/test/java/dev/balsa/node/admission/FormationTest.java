@@ -52,9 +52,10 @@ class FormationTest {
   }
 
   private Member member(long id, int size, Bootstrap bootstrap, KnownPeer... known) {
-    Map<Long, InetSocketAddress> addresses = new TreeMap<>();
+    Map<Long, List<InetSocketAddress>> addresses = new TreeMap<>();
     voters(size)
-        .forEach(each -> addresses.put(each, InetSocketAddress.createUnresolved("m" + each, 1)));
+        .forEach(each ->
+            addresses.put(each, List.of(InetSocketAddress.createUnresolved("m" + each, 1))));
     Identity identity =
         new Identity(7, id, random.nextLong(), 1, List.of(random.nextLong() | 1), bootstrap.id());
     return new Member(

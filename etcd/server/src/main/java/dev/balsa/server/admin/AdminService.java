@@ -23,6 +23,7 @@ import dev.balsa.node.NodeStatus;
 import dev.balsa.server.cluster.ClusterChange;
 import dev.balsa.server.cluster.ClusterChange.Kind;
 import dev.balsa.server.cluster.ClusterService;
+import dev.balsa.server.cluster.MemberNames;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServiceSettings;
@@ -89,11 +90,15 @@ public final class AdminService {
 
   private void explain(Call call) {
     NodeStatus status = member.node().status();
-    call.respond(
-        Explanation.newBuilder()
-            .setMember(status.member())
-            .addAllLines(Diagnosis.lines(status, member.links().get()))
-            .build());
+    MemberNames names = new MemberNames(member.ids());
+    names.of(member.store());
+    Explanation.Builder explanation = Explanation.newBuilder().setMember(status.member());
+    Diagnosis.lines(status, member.links().get())
+        .forEach(line -> explanation.addLines(names.in(line)));
+    if (!member.ids().aliases().isEmpty()) {
+      explanation.addLines(names.in("This is member " + MemberId.text(status.member()) + "."));
+    }
+    call.respond(explanation.build());
   }
 
   private void add(Call call, AddMemberRequest request) {
@@ -198,8 +203,7 @@ public final class AdminService {
 
   private List<MemberUrl> urls(long id, String address) {
     try {
-      Member parsed = Member.of(id, address);
-      return List.of(new MemberUrl(cluster.peersUseTls(), parsed.host(), parsed.port()));
+      return MemberUrl.allOf(cluster.peersUseTls(), Member.of(id, address).address());
     } catch (IllegalArgumentException malformed) {
       throw invalid(String.valueOf(malformed.getMessage()));
     }

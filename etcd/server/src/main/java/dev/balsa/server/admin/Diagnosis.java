@@ -283,7 +283,7 @@ final class Diagnosis {
     if (members.isStaging()) {
       List<Long> joining = members.next().stream().filter(id -> !members.votes(id)).toList();
       lines.add(
-          "A membership change is in progress: "
+          "A membership change is in progress: members "
               + joining.stream().map(MemberId::text).toList()
               + " must catch up before the voters change. To "
               + "cancel the change, use 'balsa member remove'.");
@@ -292,10 +292,10 @@ final class Diagnosis {
       }
     } else if (members.isJoint()) {
       lines.add(
-          "A membership change is in progress: majorities of "
-              + members.outgoing()
-              + " and of "
-              + members.voters()
+          "A membership change is in progress: majorities of members "
+              + members.outgoing().stream().map(MemberId::text).toList()
+              + " and of members "
+              + members.voters().stream().map(MemberId::text).toList()
               + " are required until it completes.");
     } else {
       lines.add("A membership change is not yet known to be committed.");

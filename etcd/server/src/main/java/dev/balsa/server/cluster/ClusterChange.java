@@ -7,6 +7,7 @@ import dev.balsa.core.Configuration;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.node.admission.MemberAddresses;
 import dev.balsa.server.error.ApiError;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A membership change that a client has requested.
  *
  * @param id the member to add, remove, update or promote
- * @param urls the peer URLs of a new or moved member; the others dial the first one
+ * @param urls the peer URLs of a new or moved member
  * @param replaced the voter that {@link Kind#REPLACE} removes; otherwise 0
  */
 public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long replaced) {
@@ -60,7 +61,7 @@ public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long repla
   /**
    * Returns the error with which etcd would reject this change, or null.
    *
-   * @param published the members' attributes, which list the URLs that the others do not dial
+   * @param published the members' attributes, which list their peer URLs
    */
   @Nullable ApiError check(Configuration now, List<MemberAttributes> published, int learnersMax) {
     if (!adds() && !now.isMember(id)) {
@@ -68,8 +69,9 @@ public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long repla
     }
     for (MemberUrl url : urls) {
       if (now.addresses().stream()
-          .anyMatch(each ->
-              each.member() != id && MemberUrl.isSameAddress(each.address(), url.address()))) {
+          .filter(each -> each.member() != id)
+          .flatMap(each -> MemberAddresses.split(each.address()).stream())
+          .anyMatch(each -> MemberUrl.isSameAddress(each, url.address()))) {
         return URL_EXISTS;
       }
       if (published.stream()
@@ -99,12 +101,12 @@ public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long repla
       throw new IllegalArgumentException("member " + id + " is not a learner");
     }
     return switch (kind) {
-      case ADD_VOTER -> now.withVoter(id, urls.getFirst().address());
-      case ADD_LEARNER -> now.withLearner(id, urls.getFirst().address());
+      case ADD_VOTER -> now.withVoter(id, MemberUrl.addressOf(urls));
+      case ADD_LEARNER -> now.withLearner(id, MemberUrl.addressOf(urls));
       case REMOVE -> now.without(id);
-      case UPDATE -> now.at(id, urls.getFirst().address());
+      case UPDATE -> now.at(id, MemberUrl.addressOf(urls));
       case PROMOTE -> now.withVoter(id, "");
-      case REPLACE -> now.replacing(replaced, id, urls.getFirst().address());
+      case REPLACE -> now.replacing(replaced, id, MemberUrl.addressOf(urls));
     };
   }
 

@@ -12,6 +12,7 @@ import dev.balsa.server.rpc.ServedMember;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -64,11 +65,17 @@ final class ClusterChangeForwarder {
     if (status.leader() == status.member()) {
       return leader.apply(change);
     }
-    InetSocketAddress address =
+    List<InetSocketAddress> addresses =
         MemberAddresses.parsed(status.members().configuration().address(status.leader()));
-    if (address == null) {
+    if (addresses == null) {
       return new ChangeOutcome.Retry();
     }
+    InetSocketAddress address =
+        member.links().get().stream()
+            .filter(link -> link.member() == status.leader())
+            .map(link -> link.address())
+            .findAny()
+            .orElse(addresses.getFirst());
     try {
       Bytes request = change.encode(member.identity().bootstrapId());
       return ChangeOutcome.decode(

@@ -11,6 +11,7 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.net.Security;
 import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.node.NodeStatus;
+import dev.balsa.node.admission.MemberAddresses;
 import dev.balsa.server.rpc.ServedMember;
 import java.io.IOException;
 import java.net.UnknownHostException;
@@ -114,7 +115,9 @@ public record ClusterDescription(
 
   private List<Long> membersAt(List<MemberUrl> urls, BiPredicate<MemberUrl, String> matches) {
     return members.addresses().stream()
-        .filter(each -> urls.stream().anyMatch(url -> matches.test(url, each.address())))
+        .filter(each ->
+            MemberAddresses.split(each.address()).stream()
+                .anyMatch(address -> urls.stream().anyMatch(url -> matches.test(url, address))))
         .map(Configuration.Address::member)
         .toList();
   }

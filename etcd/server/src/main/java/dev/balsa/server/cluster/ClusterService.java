@@ -140,8 +140,8 @@ public final class ClusterService {
   private static List<MemberUrl> urls(List<String> texts) {
     try {
       List<MemberUrl> urls = texts.stream().map(MemberUrl::parse).toList();
-      if (urls.isEmpty()
-          || urls.getFirst().port() == 0
+      if (MemberUrl.addressOf(urls).isEmpty()
+          || urls.stream().anyMatch(url -> url.port() == 0)
           || urls.toString().length() > PeerCalls.REQUEST_BYTES_MAX / 2) {
         throw new ApiException(ClusterChange.BAD_URLS);
       }
@@ -192,16 +192,17 @@ public final class ClusterService {
             || (MemberId.isSuccessor(id) && !configuration.votes(id));
     Member.Builder described =
         Member.newBuilder().setID(member.ids().toEtcd(id)).setIsLearner(isLearner);
-    String address = configuration.address(id);
     MemberAttributes attributes = member.store().view().members().get(id);
     if (attributes != null) {
       described.setName(attributes.name()).addAllClientURLs(attributes.clientUrls());
-      // The configuration determines the address; the attributes only add schemes and additional
-      // URLs.
-      if (attributes.peerUrls().stream().anyMatch(url -> MemberUrl.isSameAddress(url, address))) {
-        return described.addAllPeerURLs(attributes.peerUrls()).build();
-      }
     }
-    return described.addPeerURLs((changes.isTls() ? "https://" : "http://") + address).build();
+    // The configuration determines the addresses; the attributes only add schemes and spellings.
+    List<String> published = attributes == null ? List.of() : attributes.peerUrls();
+    for (MemberUrl url : MemberUrl.allOf(changes.isTls(), configuration.address(id))) {
+      List<String> same =
+          published.stream().filter(each -> MemberUrl.isSameAddress(each, url.address())).toList();
+      described.addAllPeerURLs(same.isEmpty() ? List.of(url.toString()) : same);
+    }
+    return described.build();
   }
 }

@@ -1,13 +1,17 @@
 package dev.balsa.server.cluster;
 
+import dev.balsa.core.Configuration;
 import dev.balsa.net.HostPort;
+import dev.balsa.node.admission.MemberAddresses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -62,9 +66,35 @@ public record MemberUrl(boolean isTls, String host, int port) {
         Integer.parseInt(parts.group(3)));
   }
 
-  /** Returns {@code host:port}, the format used in a Raft configuration. */
+  /** Returns {@code host:port}. */
   public String address() {
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+  }
+
+  /**
+   * Returns the address under which a Raft configuration lists a member with these peer URLs: the
+   * distinct {@code host:port} of each, separated by commas.
+   *
+   * @throws IllegalArgumentException if the result is longer than {@value
+   *     Configuration#ADDRESS_BYTES_MAX} bytes
+   */
+  public static String addressOf(List<MemberUrl> urls) {
+    Map<String, String> distinct = new LinkedHashMap<>();
+    urls.forEach(url -> distinct.putIfAbsent(HostPort.normalize(url.address()), url.address()));
+    String address = String.join(",", distinct.values());
+    if (address.length() > Configuration.ADDRESS_BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "the hosts and ports of %s have more than %d characters; use fewer or shorter peer URLs"
+              .formatted(urls, Configuration.ADDRESS_BYTES_MAX));
+    }
+    return address;
+  }
+
+  /** Returns the peer URLs for a member's address in a Raft configuration. */
+  public static List<MemberUrl> allOf(boolean isTls, String address) {
+    return MemberAddresses.split(address).stream()
+        .map(each -> new MemberUrl(isTls, HostPort.host(each), HostPort.port(each)))
+        .toList();
   }
 
   /**

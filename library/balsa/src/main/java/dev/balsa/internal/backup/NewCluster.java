@@ -25,6 +25,7 @@ import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.net.tcp.PeerCalls;
+import dev.balsa.node.admission.MemberAddresses;
 import dev.balsa.node.driver.SnapshotContent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -203,7 +204,8 @@ public final class NewCluster {
   /** Returns the other voters of a stopped member's cluster that accept connections. */
   public static List<Long> listeningVoters(DirectorySummary data) {
     return data.members().electorate().parallelStream()
-        .filter(each -> each != data.identity().memberId() && listens(data.address(each)))
+        .filter(each -> each != data.identity().memberId())
+        .filter(each -> listening(data.address(each)).findAny().isPresent())
         .toList();
   }
 
@@ -237,15 +239,18 @@ public final class NewCluster {
     // Members that were restored before this one may already run at the former addresses.
     List<String> running =
         voters.parallelStream()
-            .filter(address -> listens(address) && !hasOrigin(address, unformedId, cluster))
+            .filter(
+                voter -> listening(voter).anyMatch(each -> !hasOrigin(each, unformedId, cluster)))
             .toList();
     return 2 * running.size() > voters.size() ? running : List.of();
   }
 
+  /** Returns the parts of a member's address that accept connections. */
+  private static Stream<String> listening(String address) {
+    return MemberAddresses.split(address).parallelStream().filter(NewCluster::listens);
+  }
+
   private static boolean listens(String address) {
-    if (address.isEmpty()) {
-      return false;
-    }
     Member member = Member.of(1, address);
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(member.host(), member.port()), PROBE_MILLIS);

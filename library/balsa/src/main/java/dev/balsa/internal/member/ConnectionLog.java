@@ -33,7 +33,7 @@ final class ConnectionLog implements NetListener {
   /** Limits the remembered rejections, because untrusted clients can claim any member ID. */
   private static final int REMEMBERED_MAX = 100;
 
-  private final long self;
+  private final String self;
   private final List<NetListener> next;
   private final LongSupplier nanoClock;
   private final Consumer<String> warnings;
@@ -51,7 +51,7 @@ final class ConnectionLog implements NetListener {
   ConnectionLog(long self, LongSupplier nanoClock, Consumer<String> warnings, NetListener... next) {
     this.nanoClock = nanoClock;
     this.warnings = warnings;
-    this.self = self;
+    this.self = MemberId.text(self);
     this.next = List.of(next);
   }
 

@@ -64,9 +64,12 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
     long next = 1;
     for (String address : addresses) {
       String[] parts = address.strip().split("=", 2);
-      if (parts.length == 2 && parts[0].matches("[0-9]{1,9}")) {
+      boolean isNumbered = parts.length == 2 && parts[0].matches("[0-9]{1,9}");
+      if (isNumbered) {
         next = Long.parseLong(parts[0]);
-      } else if (parts.length == 2) {
+      }
+      // A list in one argument would become one member with several addresses.
+      if (address.contains(",") || (parts.length == 2 && !isNumbered)) {
         throw new IllegalArgumentException(
             "\"" + address + "\" is not a valid member; expected host:port or ID=host:port");
       }

@@ -31,6 +31,7 @@ import dev.balsa.node.EntriesLostException;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.Transport;
+import dev.balsa.node.admission.MemberAddresses;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.sessions.Sessions;
 import java.io.IOException;
@@ -41,6 +42,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -73,8 +75,10 @@ public record MemberAssembly(
       rollback.add(log);
       MemberList.check(opened, cluster, member);
       List<NodeObserver> observers = new ArrayList<>(List.of(first));
-      MemberLog memberLog = new MemberLog(member);
+      long logged = loggedId(cluster, directory.identity().memberId());
+      MemberLog memberLog = new MemberLog(logged);
       observers.add(memberLog);
+      observers.add(new ConfigurationLog(opened.initial(cluster), log.recovered()));
       cluster.observers().forEach(observing -> observers.add(observing.of(log)));
       boolean mayStartOver = cluster.part().rejoins() || cluster.part().joins();
       PeerStore keeper = new PeerStore(directory, mayStartOver && opened.isBlank());
@@ -84,7 +88,7 @@ public record MemberAssembly(
       TcpTransport transport =
           TcpTransport.of(
               netSettings(cluster, directory.identity(), bind).withKnown(directory.knownPeers()),
-              new ConnectionLog(member, keeper, replacementHandler, cluster.network().listener()));
+              new ConnectionLog(logged, keeper, replacementHandler, cluster.network().listener()));
       rollback.add(transport);
       opened.configurations(cluster).forEach(transport::members);
       if (cluster.part().rejoins() && (opened.isBlank() || directory.identity().formedId() == 0)) {
@@ -127,6 +131,11 @@ public record MemberAssembly(
               : Kind.ADDRESS_UNUSABLE;
       throw new BalsaStartException(kind, "Member " + member + " cannot listen: " + what, e);
     }
+  }
+
+  /** An embedded member logs its number. A server logs its ID, from which its etcd ID derives. */
+  private static long loggedId(MemberConfig cluster, long id) {
+    return cluster.part().aliases().isEmpty() ? MemberId.number(id) : id;
   }
 
   private static void checkAddress(MemberConfig cluster, long member, InetSocketAddress bind) {
@@ -300,10 +309,10 @@ public record MemberAssembly(
 
   private static NetSettings netSettings(
       MemberConfig cluster, Identity identity, InetSocketAddress bind) {
-    Map<Long, InetSocketAddress> peers = new TreeMap<>();
+    Map<Long, List<InetSocketAddress>> peers = new TreeMap<>();
     for (Member member : cluster.members()) {
       // The transport resolves the name each time it connects.
-      peers.put(member.id(), InetSocketAddress.createUnresolved(member.host(), member.port()));
+      peers.put(member.id(), Objects.requireNonNull(MemberAddresses.parsed(member.address())));
     }
     return NetSettings.of(identity, bind, peers, cluster.network().security(), cluster.name())
         .withLimits(cluster.memberSettings().net())

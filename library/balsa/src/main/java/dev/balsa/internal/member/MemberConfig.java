@@ -17,6 +17,7 @@ import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.node.Build;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.Transport;
+import dev.balsa.node.admission.MemberAddresses;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -104,8 +105,10 @@ public record MemberConfig(
       if (!ids.add(member.id())) {
         throw new IllegalArgumentException("duplicate member ID " + member.id());
       }
-      if (!addresses.add(HostPort.normalize(member.address()))) {
-        throw new IllegalArgumentException("duplicate member address " + member.address());
+      for (String address : MemberAddresses.split(member.address())) {
+        if (!addresses.add(HostPort.normalize(address))) {
+          throw new IllegalArgumentException("duplicate member address " + address);
+        }
       }
     }
     Configuration checked = new Configuration(members.stream().map(Member::id).toList());

@@ -29,7 +29,7 @@ final class MemberLog implements NodeObserver {
 
   private static final long CHECK_MILLIS = 1000;
 
-  private final long self;
+  private final String self;
   private final BiConsumer<Level, String> lines;
   private volatile @Nullable Supplier<NodeStatus> status;
 
@@ -43,7 +43,7 @@ final class MemberLog implements NodeObserver {
 
   /** Creates a log that writes to the given sink. */
   MemberLog(long self, BiConsumer<Level, String> lines) {
-    this.self = self;
+    this.self = MemberId.text(self);
     this.lines = lines;
   }
 

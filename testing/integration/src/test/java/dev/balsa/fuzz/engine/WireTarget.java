@@ -145,7 +145,8 @@ final class WireTarget implements FuzzTarget {
 
   /** Admits handshakes at member 1. The two bytes after a frame select the existing connection. */
   private static void hellos(ByteBuf in) throws WireFormatException {
-    var peers = Map.of(2L, createUnresolved("b", 1), 3L, createUnresolved("c", 1));
+    var peers =
+        Map.of(2L, List.of(createUnresolved("b", 1)), 3L, List.of(createUnresolved("c", 1)));
     Identity own = identity(1, BOOTSTRAP_IDS.get(nextByte(in) & 3));
     Admission admission =
         new Admission(own, BUILD, peers, List.of(identity(2, 0).knownPeer()), KnownPeer.MAX);
