@@ -83,7 +83,7 @@ public final class MemberCommand {
     }
 
     <Q extends Message> int change(
-        CommandSpec spec, Rpc<Q, Membership> rpc, Function<MemberNames, Q> request) {
+        CommandSpec spec, Rpc<Q, Membership> rpc, Function<MemberLookup, Q> request) {
       PrintWriter err = spec.commandLine().getErr();
       Thread shutdownHook =
           new Thread(
@@ -96,7 +96,7 @@ public final class MemberCommand {
               "shutdownHook");
       Runtime.getRuntime().addShutdownHook(shutdownHook);
       try (EtcdClient client = endpoints.client()) {
-        MemberNames names = MemberNames.read(client, endpoints.timeout());
+        MemberLookup names = MemberLookup.read(client, endpoints.timeout());
         CompletableFuture<Membership> change =
             client.callAsync(rpc, request.apply(names), endpoints.timeoutOr(CHANGE_TIMEOUT));
         return print(spec, await(change, () -> awaited(client, names), err));
@@ -133,7 +133,7 @@ public final class MemberCommand {
       }
     }
 
-    private static String awaited(EtcdClient client, MemberNames names) {
+    private static String awaited(EtcdClient client, MemberLookup names) {
       Membership now;
       try {
         now = client.call(AdminRpc.MEMBERS, MembersRequest.getDefaultInstance(), PROGRESS_INTERVAL);

@@ -49,7 +49,7 @@ public final class TransferCommand implements Callable<Integer> {
   public Integer call() {
     long leader;
     try (EtcdClient client = endpoints.client()) {
-      long to = member == null ? 0 : MemberNames.read(client, endpoints.timeout()).number(member);
+      long to = member == null ? 0 : MemberLookup.read(client, endpoints.timeout()).number(member);
       var request = TransferLeadershipRequest.newBuilder().setTo(to).build();
       leader = client.call(AdminRpc.TRANSFER_LEADERSHIP, request).getLeader();
     }

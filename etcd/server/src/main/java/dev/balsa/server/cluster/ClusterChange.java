@@ -4,6 +4,7 @@ import dev.balsa.core.Configuration;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.node.ChangeRequest;
 import dev.balsa.node.ChangeRequest.Kind;
+import dev.balsa.node.admission.MemberAddresses;
 import dev.balsa.server.error.ApiError;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A membership change that a client has requested.
  *
  * @param id the member to add, remove, update or promote
- * @param urls the peer URLs of a new or moved member; the others dial the first one
+ * @param urls the peer URLs of a new or moved member
  * @param replaced the voter that {@link Kind#REPLACE} removes; otherwise 0
  */
 public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long replaced) {
@@ -45,7 +46,7 @@ public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long repla
   /**
    * Returns the error with which etcd would reject this change, or null.
    *
-   * @param published the members' attributes, which list the URLs that the others do not dial
+   * @param published the members' attributes, which list their peer URLs
    */
   @Nullable ApiError check(Configuration now, List<MemberAttributes> published, int learnersMax) {
     if (!adds() && !now.isMember(id)) {
@@ -53,8 +54,9 @@ public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long repla
     }
     for (MemberUrl url : urls) {
       if (now.addresses().stream()
-          .anyMatch(each ->
-              each.member() != id && MemberUrl.isSameAddress(each.address(), url.address()))) {
+          .filter(each -> each.member() != id)
+          .flatMap(each -> MemberAddresses.split(each.address()).stream())
+          .anyMatch(each -> MemberUrl.isSameAddress(each, url.address()))) {
         return URL_EXISTS;
       }
       if (published.stream()
@@ -73,6 +75,6 @@ public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long repla
   }
 
   ChangeRequest request() {
-    return new ChangeRequest(kind, id, urls.isEmpty() ? "" : urls.getFirst().address(), replaced);
+    return new ChangeRequest(kind, id, MemberUrl.addressOf(urls), replaced);
   }
 }

@@ -17,9 +17,9 @@ import java.util.Map;
  *
  * @param namesByEtcdId the names that the members have published
  */
-record MemberNames(List<Membership.Member> members, Map<String, String> namesByEtcdId) {
+record MemberLookup(List<Membership.Member> members, Map<String, String> namesByEtcdId) {
   /** Reads the members. This needs a leader, so it also shows that a change is possible. */
-  static MemberNames read(EtcdClient client, Duration timeout) {
+  static MemberLookup read(EtcdClient client, Duration timeout) {
     Map<String, String> names = new HashMap<>();
     client
         .call(
@@ -28,7 +28,7 @@ record MemberNames(List<Membership.Member> members, Map<String, String> namesByE
         .forEach(member -> names.put(Long.toHexString(member.getID()), member.getName()));
     Membership membership =
         client.call(AdminRpc.MEMBERS, MembersRequest.getDefaultInstance(), timeout);
-    return new MemberNames(membership.getMembersList(), names);
+    return new MemberLookup(membership.getMembersList(), names);
   }
 
   /**
