@@ -13,7 +13,6 @@ import dev.balsa.node.ChangeRequest;
 import dev.balsa.server.TestServer;
 import dev.balsa.server.TextClient;
 import dev.balsa.server.error.ApiError;
-import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.util.List;
@@ -143,22 +142,26 @@ class ClusterChangeTest {
     try (TestServer served = new TestServer();
         TextClient client = new TextClient(served.address(), null, null);
         ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
-      // Time stands still, so no request to the isolated leader ends.
-      served.local.inject(Fault.ISOLATED);
+      long learner =
+          client
+              .callOk("Cluster/MemberAdd", "isLearner:true peerURLs:'http://a:1'")
+              .number("member.ID");
+      // Time stands still, so each promotion keeps waiting for the learner.
       BlockingQueue<String> replies = new LinkedBlockingQueue<>();
       for (int i = 0; i <= ClusterChanges.CHANGES_MAX; i++) {
-        callers.execute(
-            () -> replies.add(served.post("/v3/cluster/member/remove", "{\"ID\":9}").body()));
+        callers.execute(() ->
+            replies.add(
+                served.post("/v3/cluster/member/promote", "{\"ID\":" + learner + "}").body()));
       }
       assertThat(replies.take()).contains("too many requests");
       assertThat(replies).isEmpty();
-      served.local.heal();
       Await.until(
           "all have ended",
           () -> {
             served.cluster.advance(100);
             return replies.size() == ClusterChanges.CHANGES_MAX;
           });
+      assertThat(replies).allMatch(reply -> reply.contains("in sync with leader"));
       assertThat(client.call("Cluster/MemberRemove", "ID:9").error())
           .isEqualTo(ClusterChange.NOT_FOUND.message());
     }
