@@ -90,7 +90,12 @@ final class AgedDirectory implements World.Observer {
     await(this::hasConverged);
     SimMachine chosen = world.machine(1 + random.nextInt(world.size()));
     chosen.stop();
-    blockBytes = TablePlan.of(world.plan(), chosen.id()).blockBytes();
+    // A table that arrived with a snapshot has the sender's block size.
+    blockBytes =
+        world.machines().stream()
+            .mapToInt(machine -> TablePlan.of(world.plan(), machine.id()).blockBytes())
+            .max()
+            .orElseThrow();
     for (String name : chosen.disk().list()) {
       try (Disk.File file = chosen.disk().open(name)) {
         ByteBuffer bytes = ByteBuffer.allocate((int) file.sizeBytes());

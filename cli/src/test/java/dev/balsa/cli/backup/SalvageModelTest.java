@@ -26,9 +26,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -70,7 +70,7 @@ class SalvageModelTest {
 
   private SplittableRandom random = new SplittableRandom(0);
   private final List<LogItem> records = new ArrayList<>();
-  private final Map<Long, Entry> finalEntries = new HashMap<>();
+  private final NavigableMap<Long, Entry> finalEntries = new TreeMap<>();
   private long snapshotIndex;
   private long lastIndex;
 
@@ -110,7 +110,10 @@ class SalvageModelTest {
 
   private void note(LogItem item) {
     if (item instanceof LogItem.EntryAppended appended) {
+      finalEntries.tailMap(appended.entry().index()).clear();
       finalEntries.put(appended.entry().index(), appended.entry());
+    } else if (item instanceof LogItem.StartMoved moved && moved.resets()) {
+      finalEntries.clear();
     }
     if (item instanceof LogItem.EntryAppended
         || item instanceof LogItem.HardStateChanged
@@ -303,6 +306,10 @@ class SalvageModelTest {
   /** Returns whether the damage is confined to a header, footer or trailer. */
   private boolean isOnlyMetadata(Damage damage) {
     int length = aged.files.get(damage.file).length;
+    if (damage.file.endsWith(".segment") && finalEntries.isEmpty()) {
+      // Without an entry, only the header shows where the log ends.
+      return false;
+    }
     return damage.file.endsWith(".state")
         ? damage.from >= length - 52
         : damage.to <= Sectors.SECTOR_BYTES
@@ -312,7 +319,10 @@ class SalvageModelTest {
   /** Returns the last entry that a salvage must apply, given only what the damage has hit. */
   private long readableIndex(Damage damage) {
     if (!damage.file.endsWith(".segment")) {
-      return snapshotIndex;
+      boolean hasTables = aged.files.containsKey(damage.file.replace(".snap", ".files"));
+      return damage.file.endsWith(".snap") && damage.way == Way.MISSING && !hasTables
+          ? 0
+          : snapshotIndex;
     }
     List<LogItem> hit = hitRecords(damage).toList();
     Entry previous = null;

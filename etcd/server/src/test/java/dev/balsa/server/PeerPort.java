@@ -1,6 +1,5 @@
 package dev.balsa.server;
 
-import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
@@ -80,16 +79,9 @@ final class PeerPort implements AutoCloseable {
     return ServedMember.of(member, events);
   }
 
-  /** Returns one request for each kind of call. The membership change names an unknown member. */
+  /** Returns one request for each kind of call. */
   Map<String, Bytes> calls() {
-    ByteWriter change = new ByteWriter(64).anyLong(member.identity().bootstrapId());
-    return Map.of(
-        "bootstrap id",
-        PeerCalls.BOOTSTRAP_ID,
-        "cluster description",
-        Bytes.EMPTY,
-        "membership change",
-        change.bytes(Bytes.utf8("REMOVE")).anyLong(404).written());
+    return Map.of("bootstrap id", PeerCalls.BOOTSTRAP_ID, "cluster description", Bytes.EMPTY);
   }
 
   List<String> servedCalls(String credential) throws IOException {

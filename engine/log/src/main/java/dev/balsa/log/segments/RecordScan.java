@@ -28,11 +28,11 @@ public final class RecordScan {
     this.checksum = new Checksum(owner, id);
   }
 
-  /** Returns the ID of the data directory that wrote a segment, if one of its batches shows it. */
+  /** Returns the ID of the data directory that wrote a segment, if one of its records shows it. */
   public static OptionalLong owner(long id, SegmentImage image) {
     for (int at = 0; at < image.content().limit(); at += Sectors.CONTENT_BYTES) {
       long owner = image.stampedOwner(id, at);
-      if (BatchFrame.decode(image.content(), at, new Checksum(owner, id)) != null) {
+      if (new RecordScan(owner, id, image).find(at, at + Sectors.CONTENT_BYTES) != null) {
         return OptionalLong.of(owner);
       }
     }
@@ -41,7 +41,12 @@ public final class RecordScan {
 
   /** Returns the next intact record, or null if there is none. */
   public @Nullable LogRecord next() {
-    for (int at = end; at <= file.limit() - LogRecord.HEAD_BYTES; at++) {
+    return find(end, file.limit());
+  }
+
+  /** Returns the first intact record that begins in a range of offsets, or null. */
+  private @Nullable LogRecord find(int from, int to) {
+    for (int at = from; at < to && at <= file.limit() - LogRecord.HEAD_BYTES; at++) {
       LogRecord record =
           LogRecord.isPlausible(file, at)
               ? LogRecord.decode(file, at, file.limit(), checksum)
