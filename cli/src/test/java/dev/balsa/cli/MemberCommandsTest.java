@@ -16,7 +16,6 @@ import dev.balsa.testing.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -110,7 +109,7 @@ class MemberCommandsTest {
     try (Group group = new Group()) {
       assertThat(group.run("set", "k", "v").code()).isZero();
       invalidChangesAreRejectedWithAReason(group);
-      aFollowerNamesTheLeader(group);
+      aFollowerForwardsChanges(group);
       aMemberJoinsLeadsAndLeaves(group);
       aChangeContinuesAfterItsCommandExits(group);
     }
@@ -220,31 +219,13 @@ class MemberCommandsTest {
     assertThat(group.run("member list").out()).doesNotContain("3~");
   }
 
-  private void aFollowerNamesTheLeader(Group group) throws Exception {
+  private void aFollowerForwardsChanges(Group group) throws Exception {
     group.run("transfer", "1");
-    Run status = group.run("transfer", "2");
-    assertThat(status.code()).as(status.err()).isZero();
-    // Only the leader can validate a change.
-    String[] twice = {"member", "add", "2", group.peer(2), "--endpoints"};
-    Run follower = Run.client(with(twice, group.client(1)));
-    assertThat(follower.code()).isEqualTo(7);
-    assertThat(follower.err())
-        .contains(
-            group.client(1)
-                + ": balsa: member 1 is not the leader; send the request to member 2, the current"
-                + " leader");
-    Run followed = Run.client(with(twice, group.client(1) + "," + group.client(2)));
-    assertThat(followed.code()).isEqualTo(1);
-    assertThat(followed.err()).contains("member 2 is already a voter");
-    Run transferred = Run.client("transfer", "3", "--endpoints", group.client(1));
-    assertThat(transferred.code()).isEqualTo(7);
-    assertThat(transferred.err()).contains("send the request to member 2, the current leader");
-  }
-
-  private static String[] with(String[] words, String last) {
-    String[] all = Arrays.copyOf(words, words.length + 1);
-    all[words.length] = last;
-    return all;
+    Run transferred = Run.client("transfer", "2", "--endpoints", group.client(3));
+    assertThat(transferred.code()).as(transferred.err()).isZero();
+    Run twice = Run.client("member", "add", "2", group.peer(2), "--endpoints", group.client(1));
+    assertThat(twice.code()).isEqualTo(1);
+    assertThat(twice.err()).contains("member 2 is already a voter");
   }
 
   private void aChangeContinuesAfterItsCommandExits(Group group) throws Exception {
