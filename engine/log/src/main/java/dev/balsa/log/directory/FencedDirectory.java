@@ -52,8 +52,9 @@ public record FencedDirectory(Cause cause, long by) {
         + reason()
         + ", so votes or entries may be lost. If the cluster has a majority without this "
         + "directory, rejoin as a new member with --rejoin (rejoin() in the library), unless "
-        + "another process runs as this member, which can continue. If not, as when all disks were restored from copies, stop "
-        + "all members and create a new cluster from one directory, which may be this one: see "
-        + "'balsa recover --help' and --force-new-cluster.";
+        + "another process runs as this member, which can continue. If not, as when all disks "
+        + "were restored from copies, stop all members and create a new cluster from one "
+        + "directory, which may be this one: see 'balsa recover --help' and "
+        + "--force-new-cluster.";
   }
 }
