@@ -187,7 +187,7 @@ final class ChangeForwarder {
     ChangeRequest change = open.request.change();
     if (change.kind() != Kind.TRANSFER_LEADERSHIP
         && (!members.isCommitted() || members.configuration().isJoint())) {
-      open.obstacle = RequestErrors.changeInProgress();
+      open.obstacle = RequestErrors.changeInProgress(NotDone.Reason.OVERLOADED);
       return;
     }
     if (open.mayHaveStarted() && members.index() > open.knownIndex) {

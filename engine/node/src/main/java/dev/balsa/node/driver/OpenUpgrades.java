@@ -141,7 +141,7 @@ final class OpenUpgrades {
   }
 
   private void raise(Open open, MembershipView members, List<Event> events) {
-    NotDone inProgress = RequestErrors.ofChange(Rejection.CHANGE_IN_PROGRESS, self, self);
+    NotDone inProgress = RequestErrors.changeInProgress(NotDone.Reason.REJECTED);
     if (!members.isCommitted()) {
       // The entry may be a raise, whose outcome decides this request.
       open.cause = inProgress;
@@ -210,7 +210,7 @@ final class OpenUpgrades {
       case NO_CHANGE -> succeed(open);
       case NOT_LEADER, NOT_READY, HANDING_OVER -> retry(open, cause);
       case CHANGE_IN_PROGRESS ->
-          retry(open, RequestErrors.rejected(String.valueOf(cause.getMessage())));
+          retry(open, RequestErrors.changeInProgress(NotDone.Reason.REJECTED));
       default -> fail(open, cause);
     }
   }

@@ -95,7 +95,7 @@ public final class RequestErrors {
     return switch (rejection) {
       case NOT_READY ->
           new NotDone(Reason.NO_LEADER, "the new leader has not yet heard from the voters; retry");
-      case CHANGE_IN_PROGRESS -> changeInProgress();
+      case CHANGE_IN_PROGRESS -> changeInProgress(Reason.OVERLOADED);
       case WOULD_LOSE_QUORUM ->
           new NotDone(
               NotDone.Obstacle.QUORUM_LOSS,
@@ -117,9 +117,9 @@ public final class RequestErrors {
     };
   }
 
-  /** Returns the exception for a membership change that must wait for the previous one. */
-  public static NotDone changeInProgress() {
-    return new NotDone(Reason.OVERLOADED, "another membership change is in progress; retry later");
+  /** Returns the exception for a request that must wait for a membership change. */
+  public static NotDone changeInProgress(Reason reason) {
+    return new NotDone(reason, "another membership change is in progress; retry later");
   }
 
   /** Returns the exception for a command or read that did not reach a leader in time. */
