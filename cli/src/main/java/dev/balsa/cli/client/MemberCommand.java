@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
           + "A new member becomes a voter once it has caught up. While the command waits, start the "
           + "new member with 'balsa etcd --initial-cluster-state existing', or with "
           + "MemberBuilder.join() if it is embedded. A server that takes the ID of a removed member "
-          + "also needs --rejoin, and joins after ten election timeouts.",
+          + "joins after ten election timeouts.",
       "MEMBER is a member's number, its name, or its ID as etcdctl prints it."
     },
     synopsisSubcommandLabel = "COMMAND",

@@ -45,8 +45,11 @@ record MemberLookup(List<Membership.Member> members, Map<String, String> namesBy
     }
     if (numbers.size() != 1) {
       throw new IllegalArgumentException(
-          "'%s' is the number, name or etcd ID of %s members; choose one of %s"
-              .formatted(text, numbers.size(), members.stream().map(this::describe).toList()));
+          "%s has the number, name or etcd ID '%s'; choose one of %s"
+              .formatted(
+                  numbers.isEmpty() ? "no member" : "more than one member",
+                  text,
+                  members.stream().map(this::describe).toList()));
     }
     long number = numbers.getFirst();
     // The leader selects members by number, so it cannot tell a member from its replacement.

@@ -135,9 +135,10 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
     if (id == 0) {
       return new Failure(
           ExitCode.OTHER_MEMBERS,
-          ("The running cluster has no member at %s, only at %s. Run 'etcdctl member add NAME"
-                  + " --peer-urls %s', or 'etcdctl member update' if it lists this member at"
-                  + " another URL. Then start this member with --initial-cluster-state"
+          ("The running cluster has no member at %s, only at %s. If one of these is meant to be"
+                  + " this member, correct --initial-advertise-peer-urls, or change its URL with"
+                  + " 'etcdctl member update'. Otherwise, run 'etcdctl member add NAME"
+                  + " --peer-urls %s'. Then start this member with --initial-cluster-state"
                   + " existing.")
               .formatted(
                   own.getFirst(),

@@ -185,14 +185,14 @@ class EtcdClusterTest {
     awaitNamesOfVoters(a, b, c);
 
     String number = Long.toString(ServerFlags.config(Flags.of(c.arguments(), Map.of())).member());
-    String endpoints = "--endpoints=127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d";
     Run move =
         Run.client(
             "member",
             "move",
             number,
             "localhost:" + c.peerPort,
-            endpoints.formatted(a.clientPort, b.clientPort, c.clientPort));
+            "--endpoints=127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d"
+                .formatted(a.clientPort, b.clientPort, c.clientPort));
     assertThat(move.code()).as(move.err()).isZero();
   }
 

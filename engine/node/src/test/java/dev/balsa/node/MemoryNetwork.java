@@ -1,9 +1,13 @@
 package dev.balsa.node;
 
+import dev.balsa.core.Configuration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +58,11 @@ public final class MemoryNetwork {
     watcher = newWatcher;
   }
 
+  /** Returns the configurations that a running member has given to its transport, in order. */
+  public List<Configuration> configurations(long member) {
+    return List.copyOf(Objects.requireNonNull(endpoints.get(member)).configurations);
+  }
+
   /** Removes all partitions and drop rules. */
   public void heal() {
     cut.clear();
@@ -63,6 +72,7 @@ public final class MemoryNetwork {
   private final class Endpoint implements Transport {
     private final long member;
     private final Build build;
+    private final List<Configuration> configurations = new CopyOnWriteArrayList<>();
     private volatile Receiver receiver = (from, message) -> {};
 
     Endpoint(long member, Build build) {
@@ -86,6 +96,11 @@ public final class MemoryNetwork {
           && losing.stream().noneMatch(kind -> kind.test(message))) {
         other.receiver.received(member, message);
       }
+    }
+
+    @Override
+    public void members(Configuration configuration) {
+      configurations.add(configuration);
     }
 
     @Override

@@ -87,7 +87,9 @@ public final class Server implements AutoCloseable {
         if (!server.canRejoin(rejected)) {
           throw rejected;
         }
-        LOG.log(Level.WARNING, rejected.getMessage() + " Restarting to join as its replacement.");
+        LOG.log(
+            Level.WARNING,
+            "the cluster has rejected this data directory; restarting to join as its replacement");
       } finally {
         // Waits for the hook, so that the caller cannot close the log before the last lines.
         server.stop(lifecycle, false);

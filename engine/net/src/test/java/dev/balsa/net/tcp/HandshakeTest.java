@@ -69,7 +69,7 @@ class HandshakeTest {
           one,
           three,
           RejectionReason.WRONG_MEMBER,
-          "expected member id 2, got 3; member 1 uses the address of member 3 for member 2;"
+          "expected member 2, got member 3; member 1 uses the address of member 3 for member 2;"
               + " correct its peer addresses, or, if a new member was added at this address, start"
               + " that member with an empty data directory");
     }
@@ -86,7 +86,8 @@ class HandshakeTest {
           one,
           three,
           RejectionReason.UNKNOWN_MEMBER,
-          "expected a member of [2], got 1; member 3 has no address for it; a new member must be"
+          "expected one of the members [2], got member 1; member 3 has no address for it;"
+              + " a new member must be"
               + " added to the cluster first, and a removed one must be added again and start with"
               + " an empty data directory");
     }

@@ -102,7 +102,7 @@ class IdentityTest {
                     .text())
             .isEqualTo(
                 "expected member 2~000005, which has replaced the original data directory, got"
-                    + " 2; start it with --rejoin (rejoin() in the library) and an"
+                    + " member 2; start it with --rejoin (rejoin() in the library) and an"
                     + " empty directory, or remove it and add a new member");
         one.awaitRejection(Direction.INBOUND, false, RejectionReason.DIRECTORY_REPLACED);
         assertThat(two.count("retired")).isZero();

@@ -75,6 +75,19 @@ class MembershipTest {
   }
 
   @Test
+  void restartedMemberNeverDialsTheAddressesOfAnOlderConfiguration() {
+    try (SteppedCluster cluster = cluster(1)) {
+      changed(cluster, now -> now.withLearner(2, "b:1"));
+      MembershipView latest = changed(cluster, now -> now.withLearner(3, "c:1"));
+      cluster.kill(1);
+      CompletableFuture<Bytes> write = cluster.start(1).propose("x");
+      cluster.until("the log is committed again", write::isDone);
+      assertResult(write, "1");
+      assertThat(cluster.network.configurations(1)).containsOnly(latest.configuration());
+    }
+  }
+
+  @Test
   void learnerCatchesUpAndIsPromoted() {
     try (SteppedCluster cluster = cluster(1)) {
       Member learner = cluster.join(2);

@@ -43,15 +43,14 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
           || !isDataLoss(lost)) {
         throw lost;
       }
-      String text =
-          lost.getMessage()
-              + " Member "
-              + member
-              + " is rejoining cluster "
-              + cluster.name()
-              + " with an empty directory; until the cluster accepts it, its previous data is in ";
       try {
-        LOG.log(Level.WARNING, text + DataDirectory.setAside(path));
+        Path previous = DataDirectory.setAside(path);
+        LOG.log(
+            Level.WARNING,
+            ("Member %s is rejoining its cluster with an empty directory. This takes about ten "
+                    + "election timeouts, during which the other members reject it, and needs no "
+                    + "action. Until then, its previous data is in %s. The cause: %s")
+                .formatted(member, previous, lost.getMessage()));
       } catch (IOException e) {
         lost.addSuppressed(e);
         throw lost;
