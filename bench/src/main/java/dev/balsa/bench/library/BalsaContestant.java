@@ -17,7 +17,11 @@ import dev.balsa.net.tcp.TcpTransport;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.driver.RaftNode;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** A {@link RaftNode} with a real log and TCP connections. */
@@ -62,12 +66,14 @@ record BalsaContestant(
     DataDirectory directory =
         DataDirectory.open(
             config.directory(), CLUSTER_ID, config.id(), Bootstrap.of(CLUSTER_ID, config.ids()));
+    Map<Long, List<InetSocketAddress>> peers = new HashMap<>();
+    config.addressesById().forEach((id, address) -> peers.put(id, List.of(address)));
     TcpTransport transport =
         TcpTransport.of(
             NetSettings.of(
                     directory.identity(),
                     config.address(),
-                    config.addressesById(),
+                    peers,
                     security,
                     TemporaryCertificates.CLUSTER)
                 .withLimits(netLimits(timeoutMillisMin)));
