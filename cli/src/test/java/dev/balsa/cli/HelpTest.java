@@ -70,20 +70,6 @@ class HelpTest {
     assertThat(run.err()).containsSubsequence(missing, "Examples:", "balsa help ");
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "member remove 3~57cef52f",
-    "member promote 3~57cef52f",
-    "member move 3~57cef52f a:1",
-    "member replace 3~57cef52f 4 a:1",
-    "transfer 3~57cef52f"
-  })
-  void listedIdOfReplacementIsRejectedWithItsNumber(String line) {
-    Run run = Run.of(line.split(" "));
-    assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).contains("is not a member number; use 3");
-  }
-
   private static String[] arguments(String example) {
     return WORD.matcher(example)
         .results()

@@ -214,7 +214,8 @@ class MemberCommandsTest {
     assertThat(back.out().lines()).hasSize(4);
     assertThat(Run.client("get", "k", "--endpoints", group.client(3)).out()).isEqualTo("v\n");
     group.run("transfer", "1"); // rejected if member 1 is already the leader
-    Run removed = group.run("member remove 3");
+    String listedId = back.out().replaceAll("(?s).*(3~[0-9a-f]{6}).*", "$1");
+    Run removed = group.run("member remove " + listedId);
     assertThat(removed.code()).as(removed.err()).isZero();
     assertThat(group.run("member list").out()).doesNotContain("3~");
   }

@@ -45,7 +45,7 @@ final class ConventionsTest {
     // Logs, temporary files, and files that can be generated again.
     String notDurable =
         "AsyncOutputStream|AuditFile|ServerLog|EtcdMirror|HttpPort|InstanceConfiguration"
-            + "|DoctorCommand|TrainingRun|CheckFaultsCommand"
+            + "|DoctorCommand|TrainingRun|CheckFaultsCommand|SalvageReport"
             + "|PageCommand|CertCommand|SelfSignedCa|TlsFlags";
     classes()
         .that(in("engine", "protocol", "library", "etcd", "cli"))
