@@ -142,7 +142,16 @@ class QuorumRecoveryTest {
           DirectorySummary data = survivor(root).data();
           long former = cluster(root, "former", "a:1", "b:1", "c:1").bootstrap().id();
           assertThat(data.fence() != null).isEqualTo(data.identity().bootstrapId() == former);
-          return data.members().voters().size() > 1 ? Result.ABSENT : Result.IN_USE;
+          if (data.members().voters().size() > 1) {
+            return Result.ABSENT;
+          }
+          // A member that starts on the result must first make it durable.
+          MemberConfig next = cluster(root, "former", "a:1");
+          try (DataDirectory directory = MemberAssembly.openDirectory(next, 1);
+              SegmentedLog log = MemberAssembly.openLog(directory, next)) {
+            assertThat(log.read(1, 1)).containsExactly(WRITE);
+          }
+          return Result.IN_USE;
         });
   }
 
