@@ -103,7 +103,7 @@ class OldBuildTest {
               List.of(MemberUrl.parse("http://" + second)),
               new Security.LoopbackOnly());
       assertThat(Failure.of(catchThrowable(existing::join)).text())
-          .contains("The cluster has no member at");
+          .contains("The running cluster has no member at");
     }
   }
 
