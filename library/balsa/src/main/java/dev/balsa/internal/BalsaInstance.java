@@ -90,7 +90,7 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public <T> DistributedValue<T> value(String name, Codec<T> codec) {
-    return new ValueRecipe<>(new KeyHandle<>(requests, key(KeyLayout.value(name)), codec));
+    return new ValueRecipe<>(recipes, new KeyHandle<>(requests, key(KeyLayout.value(name)), codec));
   }
 
   @Override
@@ -100,7 +100,7 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public <K, V> DistributedMap<K, V> map(String name, Codec<K> keys, Codec<V> values) {
-    return new MapRecipe<>(requests, key(KeyLayout.map(name)), keys, values);
+    return new MapRecipe<>(recipes, key(KeyLayout.map(name)), keys, values);
   }
 
   @Override
@@ -131,7 +131,7 @@ public abstract class BalsaInstance implements Balsa {
   @Override
   public <T> DistributedSet<T> set(String name, Codec<T> codec) {
     return new SetRecipe<>(
-        new MapRecipe<>(requests, key(KeyLayout.set(name)), codec, Codec.bytes()));
+        new MapRecipe<>(recipes, key(KeyLayout.set(name)), codec, Codec.bytes()));
   }
 
   @Override

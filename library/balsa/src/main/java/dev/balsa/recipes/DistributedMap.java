@@ -78,6 +78,24 @@ public interface DistributedMap<K, V> {
   void put(K key, V value, Duration timeToLive);
 
   /**
+   * Keeps an entry in this map for as long as this member or client runs, for service discovery and
+   * group membership. An existing entry without a time to live is replaced.
+   *
+   * <p>When this method returns, the entry exists, unless the key has another owner, the thread is
+   * interrupted, or the cluster has not responded within the request timeout. The entry then
+   * appears later; see {@link Registration#hold}. The registrations of an instance in one map share
+   * one watch on the whole map, and none has a thread of its own.
+   *
+   * @param key the key
+   * @param value the value
+   * @return the registration, which removes the entry when it or this instance is closed
+   * @throws RejectedException if the cluster rejects the entry, for example for its size or a
+   *     missing permission to read and write this map
+   * @throws IllegalStateException if called in the body of a transaction
+   */
+  Registration<V> register(K key, V value);
+
+  /**
    * Starts {@link #put(Object, Object)} without waiting for it.
    *
    * @param key the key
@@ -326,6 +344,34 @@ public interface DistributedMap<K, V> {
    * @throws IllegalStateException if this map is part of a transaction
    */
   NearCache<K, V> near(Duration staleAtMost);
+
+  /**
+   * Passes the entries of this map to a listener, at once and again after they change. This method
+   * does not wait; if the cluster cannot be reached, the first call comes when it can.
+   *
+   * <p>Calls are made one at a time on a background thread, and may block. Changes that happen
+   * meanwhile are combined, and a state may be repeated. Each state is the map at one revision, so
+   * it never shows a part of a transaction. The first includes all writes that were acknowledged
+   * before this call, and none is older than the one before, unless the cluster is restored from a
+   * backup. The latest state always arrives, also after an outage, a compaction or a restore.
+   *
+   * <p>If the listener throws, the exception is logged, and the listener is called again with the
+   * latest state: after the next change, or a pause that grows from 0.1 to 10 seconds. An entry
+   * that cannot be decoded is logged as an error and left out. If this instance may not read the
+   * map, or the map exceeds 32 MiB, {@link Subscription#terminated} fails with a {@link
+   * RejectedException}, which is also logged. Closing the subscription or this instance waits up to
+   * one second for a running call, unless the listener itself closes it.
+   *
+   * <p>Each subscription keeps the whole map in memory, both encoded and decoded. It decodes only
+   * the entries that have changed, so successive states share their keys and values, which you must
+   * not modify. Building a state still takes time in proportion to the number of entries. For a
+   * large map that changes often, use {@link #listen(Consumer)}.
+   *
+   * @param listener receives an immutable map in key order
+   * @return the subscription
+   * @throws IllegalStateException if called in the body of a transaction
+   */
+  Subscription follow(Consumer<Map<K, V>> listener);
 
   /**
    * Passes every later change to a listener: once, in order and one call at a time, on a background

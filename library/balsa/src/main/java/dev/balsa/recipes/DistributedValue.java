@@ -1,6 +1,8 @@
 package dev.balsa.recipes;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,17 @@ public interface DistributedValue<T> {
    * @return the value or null, and its revision
    */
   LocalRead<@Nullable T> local();
+
+  /**
+   * Passes the value to a listener, at once and again after it changes, with the guarantees of
+   * {@link DistributedMap#follow}. A value that cannot be decoded is logged as an error and
+   * skipped, so the listener keeps the previous one.
+   *
+   * @param listener receives the value, or an empty optional if there is none
+   * @return the subscription
+   * @throws IllegalStateException if called in the body of a transaction
+   */
+  Subscription follow(Consumer<Optional<T>> listener);
 
   /**
    * Sets the value.

@@ -2,6 +2,7 @@ package dev.balsa.recipes;
 
 import dev.balsa.exception.RequestFailedException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -110,6 +111,15 @@ public interface LeaderElection extends AutoCloseable {
    * @throws RequestFailedException if the request fails
    */
   Optional<String> leader();
+
+  /**
+   * Reads the values of all candidates, oldest first. The first is the leader, and the others
+   * succeed it in this order. A candidate whose process has died is listed until its lease expires.
+   *
+   * @return an immutable list, which is empty if there is no candidate
+   * @throws RequestFailedException if the request fails
+   */
+  List<String> candidates();
 
   /**
    * Gives up leadership, if this candidate has it, and campaigns again behind all other candidates.

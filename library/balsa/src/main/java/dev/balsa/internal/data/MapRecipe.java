@@ -4,6 +4,9 @@ import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.backend.Replica;
+import dev.balsa.internal.locks.RecipeContext;
+import dev.balsa.internal.locks.RegisteredKeys;
+import dev.balsa.internal.locks.StateFollower;
 import dev.balsa.internal.requests.ExpiryLeases;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.KeyLayout;
@@ -26,9 +29,11 @@ import dev.balsa.recipes.LocalRead;
 import dev.balsa.recipes.MapChange;
 import dev.balsa.recipes.MapPage;
 import dev.balsa.recipes.NearCache;
+import dev.balsa.recipes.Registration;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.recipes.Transaction;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -47,6 +52,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores each entry of a map under its own key. */
 public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits NearMapRecipe {
+  private final RecipeContext context;
   private final StoreRequests requests;
   private final Bytes prefix;
   private final Codec<K> keys;
@@ -55,7 +61,13 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
   /** Selects all entries. */
   final RangeRequest all;
 
-  public MapRecipe(StoreRequests requests, Bytes prefix, Codec<K> keys, Codec<V> values) {
+  public MapRecipe(RecipeContext context, Bytes prefix, Codec<K> keys, Codec<V> values) {
+    this(context, context.requests(), prefix, keys, values);
+  }
+
+  private MapRecipe(
+      RecipeContext context, StoreRequests requests, Bytes prefix, Codec<K> keys, Codec<V> values) {
+    this.context = context;
     this.requests = requests;
     this.prefix = prefix;
     this.keys = Objects.requireNonNull(keys, "keys");
@@ -299,12 +311,40 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
   @Override
   public MapRecipe<K, V> within(Transaction transaction) {
     return new MapRecipe<>(
-        TransactionAttempt.requests(transaction, requests), prefix, keys, values);
+        context, TransactionAttempt.requests(transaction, requests), prefix, keys, values);
   }
 
   @Override
   public NearCache<K, V> near(Duration staleAtMost) {
-    return new NearMapRecipe<>(cluster("create a near cache"), prefix, keys, values, staleAtMost);
+    cluster("create a near cache");
+    return new NearMapRecipe<>(context, prefix, keys, values, staleAtMost);
+  }
+
+  @Override
+  public Registration<V> register(K key, V value) {
+    cluster("register an entry");
+    return RegisteredKeys.register(context, prefix, storeKey(key), values, value);
+  }
+
+  @Override
+  public Subscription follow(Consumer<Map<K, V>> listener) {
+    cluster("follow");
+    return StateFollower.start(
+        context,
+        all,
+        pair -> Map.entry(key(pair), KeyHandle.decode(values, pair)),
+        MapRecipe::state,
+        listener);
+  }
+
+  private static <K, V> Map<K, V> state(Collection<Map.@Nullable Entry<K, V>> entries) {
+    Map<K, V> state = LinkedHashMap.newLinkedHashMap(entries.size());
+    for (Map.Entry<K, V> entry : entries) {
+      if (entry != null) {
+        state.put(entry.getKey(), entry.getValue());
+      }
+    }
+    return Collections.unmodifiableMap(state);
   }
 
   @Override

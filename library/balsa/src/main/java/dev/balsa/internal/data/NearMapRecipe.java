@@ -2,6 +2,7 @@ package dev.balsa.internal.data;
 
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
+import dev.balsa.internal.locks.RecipeContext;
 import dev.balsa.internal.requests.DecodedValues;
 import dev.balsa.internal.requests.PendingResult;
 import dev.balsa.internal.requests.Requests;
@@ -22,12 +23,12 @@ final class NearMapRecipe<K, V> extends MapRecipe<K, V> implements NearCache<K, 
   private volatile boolean isClosed;
 
   NearMapRecipe(
-      Requests cluster, Bytes prefix, Codec<K> keys, Codec<V> values, Duration staleAtMost) {
-    super(cluster, prefix, keys, values);
+      RecipeContext context, Bytes prefix, Codec<K> keys, Codec<V> values, Duration staleAtMost) {
+    super(context, prefix, keys, values);
     if (staleAtMost.compareTo(STALE_MIN) < 0 || staleAtMost.compareTo(STALE_MAX) > 0) {
       throw new IllegalArgumentException("staleness must be 1 ms to 1 hour: " + staleAtMost);
     }
-    this.cluster = cluster;
+    this.cluster = context.requests();
     this.staleMillisMax = staleAtMost.toMillis();
     this.decoded = new DecodedValues<>(values);
   }

@@ -1,23 +1,31 @@
 package dev.balsa.internal.data;
 
 import dev.balsa.internal.backend.Replica;
+import dev.balsa.internal.locks.RecipeContext;
+import dev.balsa.internal.locks.StateFollower;
 import dev.balsa.internal.requests.KeyHandle;
+import dev.balsa.internal.requests.Requests;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.recipes.DistributedValue;
 import dev.balsa.recipes.LocalRead;
+import dev.balsa.recipes.Subscription;
 import dev.balsa.recipes.Transaction;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link DistributedValue}. */
 public final class ValueRecipe<T> implements DistributedValue<T> {
+  private final RecipeContext context;
   private final KeyHandle<T> handle;
 
-  public ValueRecipe(KeyHandle<T> handle) {
+  public ValueRecipe(RecipeContext context, KeyHandle<T> handle) {
+    this.context = context;
     this.handle = handle;
   }
 
@@ -69,8 +77,22 @@ public final class ValueRecipe<T> implements DistributedValue<T> {
   }
 
   @Override
+  public Subscription follow(Consumer<Optional<T>> listener) {
+    if (!(handle.requests() instanceof Requests)) {
+      throw new IllegalStateException("cannot follow within a transaction");
+    }
+    return StateFollower.start(
+        context,
+        RangeRequest.of(handle.key()),
+        pair -> Optional.of(KeyHandle.decode(handle.codec(), pair)),
+        values -> values.isEmpty() ? Optional.<T>empty() : values.iterator().next(),
+        listener);
+  }
+
+  @Override
   public DistributedValue<T> within(Transaction transaction) {
     return new ValueRecipe<>(
+        context,
         new KeyHandle<>(
             TransactionAttempt.requests(transaction, handle.requests()),
             handle.key(),

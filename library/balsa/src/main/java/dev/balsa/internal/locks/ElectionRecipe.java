@@ -3,16 +3,19 @@ package dev.balsa.internal.locks;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.LeaderCallbacks;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -148,6 +151,14 @@ public final class ElectionRecipe implements LeaderElection {
   @Override
   public Optional<String> leader() {
     return WaitQueue.readOldest(context, prefix).map(pair -> pair.value().utf8());
+  }
+
+  @Override
+  public List<String> candidates() {
+    return context.read(ReadMode.LINEARIZABLE, RangeRequest.prefix(prefix)).kvs().stream()
+        .sorted(Comparator.comparingLong(KeyValue::createRevision))
+        .map(pair -> pair.value().utf8())
+        .toList();
   }
 
   @Override

@@ -47,6 +47,7 @@ class KeyMirror implements AutoCloseable {
   private @Nullable Follower follower;
   private boolean isFirstReadClaimed;
   private long revision;
+  private long sizeBytes;
   private int users = 1;
   private volatile @Nullable RuntimeException failure;
 
@@ -73,6 +74,23 @@ class KeyMirror implements AutoCloseable {
 
   /** Called with the monitor held after the changes of one or more whole revisions. */
   void onRevision() {}
+
+  /** Called without the monitor when the copy can no longer be kept, before its keys are lost. */
+  void onFailure(RuntimeException cause) {}
+
+  /** Returns whether the copy needs the pair of a key. Called with the monitor held. */
+  boolean keeps(Bytes key) {
+    return true;
+  }
+
+  /** Returns the pairs of the copy. The caller must hold the monitor, and not change them. */
+  final Map<Bytes, KeyValue> pairs() {
+    return pairs;
+  }
+
+  final synchronized long sizeBytes() {
+    return sizeBytes;
+  }
 
   final RangeRequest range() {
     return range;
@@ -161,6 +179,7 @@ class KeyMirror implements AutoCloseable {
       follower = next;
       revision = readRevision;
       pairs.clear();
+      sizeBytes = 0;
       onReset();
       read.stream()
           .sorted(Comparator.comparingLong(KeyValue::createRevision))
@@ -174,10 +193,11 @@ class KeyMirror implements AutoCloseable {
   }
 
   private void apply(Bytes key, @Nullable KeyValue pair) {
-    if (pair == null) {
-      pairs.remove(key);
-    } else {
+    KeyValue old = pairs.remove(key);
+    sizeBytes -= old == null ? 0 : old.sizeBytes();
+    if (pair != null && keeps(key)) {
       pairs.put(key, pair);
+      sizeBytes += pair.sizeBytes();
     }
     onChange(key, pair);
   }
@@ -247,10 +267,11 @@ class KeyMirror implements AutoCloseable {
     }
   }
 
-  private void fail(RuntimeException cause) {
+  final void fail(RuntimeException cause) {
+    failure = cause;
+    onFailure(cause);
     List<LeasedKey> ended;
     synchronized (this) {
-      failure = cause;
       ended = List.copyOf(ownKeys.values());
       wakeObservers();
     }

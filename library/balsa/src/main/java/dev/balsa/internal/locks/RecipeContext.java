@@ -7,6 +7,7 @@ import dev.balsa.internal.requests.PendingResult;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.Uninterruptibly;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
@@ -17,13 +18,15 @@ import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -31,13 +34,17 @@ import java.util.function.Supplier;
  * behave as one. Thread-safe.
  */
 public final class RecipeContext {
+  private static final long DELETIONS_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
   private final Requests requests;
   private final SharedLease lease;
   private final String address;
   private final ThreadHolds threadHolds;
   private final Map<Bytes, IdleConsumers> idleConsumers = new ConcurrentHashMap<>();
   private final Set<ElectionRecipe> elections = Collections.synchronizedSet(new LinkedHashSet<>());
-  private final Map<Record, KeyMirror> mirrors = new HashMap<>();
+  private final Set<StateFollower<?, ?>> followers =
+      Collections.synchronizedSet(new LinkedHashSet<>());
+  private final Map<Record, KeyMirror> mirrors = new LinkedHashMap<>();
   private final IdentityHashMap<KeyMirror, Record> mirrorIds = new IdentityHashMap<>();
 
   /**
@@ -104,6 +111,10 @@ public final class RecipeContext {
   /** Returns the elections that are campaigning or observing, oldest first. */
   Set<ElectionRecipe> elections() {
     return elections;
+  }
+
+  Set<StateFollower<?, ?>> followers() {
+    return followers;
   }
 
   /** Creates a write of a recipe's protocol, which is allowed even in a transaction body. */
@@ -176,9 +187,33 @@ public final class RecipeContext {
     lease.stop();
   }
 
+  /**
+   * Deletes the registered keys now, because another hold may keep the lease from being revoked.
+   */
+  private void closeRegistrations() {
+    List<KeyMirror> open;
+    synchronized (this) {
+      open = List.copyOf(mirrors.values());
+    }
+    var deletions =
+        open.stream()
+            .filter(RegisteredKeys.class::isInstance)
+            .map(keys -> ((RegisteredKeys) keys).endAll(null))
+            .toArray(CompletableFuture<?>[]::new);
+    if (deletions.length > 0) {
+      Uninterruptibly.await(
+          () -> threads().await(CompletableFuture.allOf(deletions), DELETIONS_NANOS_MAX));
+    }
+  }
+
   /** Closes all elections, then waits for the remaining holds; see {@link SharedLease#close}. */
   public void close() {
     List.copyOf(elections).forEach(ElectionRecipe::closeWithInstance);
+    List<StateFollower<?, ?>> closed = List.copyOf(followers);
+    closed.forEach(StateFollower::end);
+    Deadline deadline = Deadline.after(threads(), StateFollower.CLOSE_WAIT);
+    closed.forEach(follower -> follower.awaitListener(deadline));
+    closeRegistrations();
     lease.close();
     stop();
   }

@@ -5,6 +5,7 @@ import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.kv.requests.KvError;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -56,13 +57,23 @@ public final class Retries {
     }
   }
 
-  private static boolean isPermanent(RequestFailedException failure) {
+  /** Returns whether repeating a request is pointless until something else has changed. */
+  static boolean isPermanent(RuntimeException failure) {
+    if (!(failure instanceof RejectedException rejected)) {
+      return !(failure instanceof RequestFailedException);
+    }
+    return Failures.storeError(rejected) != null
+        || switch (rejected.reason()) {
+          case UNAVAILABLE, OVERLOADED, CONFLICT, NO_SPACE -> false;
+          default -> true;
+        };
+  }
+
+  /** Returns whether the store is full or a login has failed, which lasting work waits out. */
+  static boolean needsOperator(RuntimeException failure) {
     return failure instanceof RejectedException rejected
-        && (Failures.storeError(rejected) != null
-            || switch (rejected.reason()) {
-              case UNAVAILABLE, OVERLOADED, CONFLICT, NO_SPACE -> false;
-              default -> true;
-            });
+        && (rejected.reason() == RejectedException.Reason.NO_SPACE
+            || Failures.storeError(rejected) == KvError.AUTH_FAILED);
   }
 
   /**

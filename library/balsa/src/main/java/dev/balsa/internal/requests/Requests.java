@@ -60,7 +60,8 @@ public final class Requests implements StoreRequests {
     return writing(() -> send(request), kind::cast).about(request);
   }
 
-  private CompletableFuture<Response> send(Request request) {
+  /** Sends a write, which later reads of a near cache reflect. */
+  public CompletableFuture<Response> send(Request request) {
     CompletableFuture<Response> response = backend.write(request);
     return backend.replica() == null
         ? response.thenApply(done -> copies.acknowledged(request, done))

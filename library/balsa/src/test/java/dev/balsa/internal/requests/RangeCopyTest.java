@@ -10,6 +10,8 @@ import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.backend.Watch;
 import dev.balsa.internal.backend.WatchListener;
 import dev.balsa.internal.data.MapRecipe;
+import dev.balsa.internal.locks.RecipeContext;
+import dev.balsa.internal.locks.SharedLease;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.kv.RequestBudget;
@@ -38,7 +40,8 @@ class RangeCopyTest {
   private final DistributedMap<String, String> other = map(new Requests(backend), "m");
 
   private static DistributedMap<String, String> map(Requests requests, String name) {
-    return new MapRecipe<>(requests, KeyLayout.map(name), Codec.utf8(), Codec.utf8());
+    var context = new RecipeContext(requests, new SharedLease(requests, null, 10), "test");
+    return new MapRecipe<>(context, KeyLayout.map(name), Codec.utf8(), Codec.utf8());
   }
 
   @Test

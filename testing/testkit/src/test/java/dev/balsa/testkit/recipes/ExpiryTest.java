@@ -12,6 +12,8 @@ import dev.balsa.codec.Codec;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.data.MapRecipe;
+import dev.balsa.internal.locks.RecipeContext;
+import dev.balsa.internal.locks.SharedLease;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.remote.RemoteBalsa;
 import dev.balsa.internal.requests.KeyLayout;
@@ -87,7 +89,9 @@ class ExpiryTest {
     Backend backend =
         proxy(
             Backend.class, target, (method, result) -> method.equals("threads") ? threads : result);
-    return new MapRecipe<>(new Requests(backend), KeyLayout.map("m"), Codec.utf8(), Codec.utf8());
+    Requests requests = new Requests(backend);
+    var context = new RecipeContext(requests, new SharedLease(requests, null, 10), "test");
+    return new MapRecipe<>(context, KeyLayout.map("m"), Codec.utf8(), Codec.utf8());
   }
 
   private static <T> T proxy(Class<T> type, T target, BiFunction<String, Object, Object> results) {
