@@ -17,12 +17,14 @@ import dev.balsa.recipes.DistributedSet;
 import dev.balsa.recipes.DistributedValue;
 import dev.balsa.recipes.IdGenerator;
 import dev.balsa.recipes.LeaderElection;
+import dev.balsa.recipes.Subscription;
 import dev.balsa.recipes.Transaction;
 import dev.balsa.telemetry.RequestObserver;
 import java.time.Duration;
 import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,8 @@ import org.jspecify.annotations.Nullable;
  * RequestFailedException}, whose subclass indicates whether it may have taken effect.
  *
  * <p>Thread-safe. An application normally creates one instance and closes it on shutdown.
+ *
+ * <p>Applications must not implement this interface; a release may add methods.
  */
 public interface Balsa extends AutoCloseable {
   /** {@return a new builder for a member that runs in this process} */
@@ -309,6 +313,15 @@ public interface Balsa extends AutoCloseable {
   <R extends @Nullable Object> R transaction(Function<Transaction, R> body);
 
   /**
+   * Like {@link #transaction}, for a body without a result.
+   *
+   * @param body receives the transaction, for the {@code within} method of each data structure
+   * @throws dev.balsa.exception.RejectedException if nothing was written
+   * @throws dev.balsa.exception.UnknownOutcomeException if the transaction may have committed
+   */
+  void runInTransaction(Consumer<Transaction> body);
+
+  /**
    * Returns a handle that sends commands to a state machine. It sends no request, so a name or type
    * that does not match the members' state machine is detected by the first command.
    *
@@ -347,9 +360,9 @@ public interface Balsa extends AutoCloseable {
    *
    * <p>The code is interrupted if the returned future is canceled with {@code cancel(true)}, or is
    * completed from outside, as by {@code orTimeout}. If it still returns a {@link
-   * dev.balsa.recipes.Hold}, a {@link dev.balsa.recipes.Subscription} or a {@link LeaderElection},
-   * alone or in an {@code Optional} or {@code List}, that object is closed. Canceling a dependent
-   * stage has no effect on the code.
+   * dev.balsa.recipes.Hold}, a {@link Subscription} or a {@link LeaderElection}, alone or in an
+   * {@code Optional} or {@code List}, that object is closed. Canceling a dependent stage has no
+   * effect on the code.
    *
    * @param <R> the type of the result
    * @param call the code to run
@@ -370,8 +383,10 @@ public interface Balsa extends AutoCloseable {
    * Adds an observer of all subsequent requests, for metrics or tracing.
    *
    * @param observer the observer
+   * @return the subscription, which removes the observer; a request that has already begun is still
+   *     reported to its {@link RequestObserver.Observation}, so that its span or timer ends
    */
-  void observe(RequestObserver observer);
+  Subscription observe(RequestObserver observer);
 
   /**
    * Returns a future that completes when this instance has stopped. It completes normally after

@@ -2,19 +2,21 @@ package dev.balsa;
 
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.recipes.LeaderElection;
+import dev.balsa.recipes.Subscription;
 import dev.balsa.telemetry.Metric;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster member that runs in this process. In addition to the data structures of {@link Balsa},
- * it provides its status, membership changes, and local access to state machines.
+ * it provides its status, membership changes, and local access to state machines. {@link
+ * #onRaftLeader} and {@link #onRaftFollower} report when it gains and loses leadership.
  *
  * {@snippet :
  * MemberStatus status = member.status();
@@ -26,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any member can change the membership, transfer leadership or raise the cluster level; it
  * forwards the request to the leader. Thread-safe.
+ *
+ * <p>Applications must not implement this interface; a release may add methods.
  */
 public interface BalsaMember extends Balsa {
   /**
@@ -150,6 +154,9 @@ public interface BalsaMember extends Balsa {
   /**
    * {@return whether this member is the leader and has applied all entries of earlier terms} It may
    * have been deposed without knowing it; use {@link Balsa#election} for mutual exclusion.
+   *
+   * @see #onRaftLeader
+   * @see #onRaftFollower
    */
   boolean isLeader();
 
@@ -157,14 +164,15 @@ public interface BalsaMember extends Balsa {
    * Waits until {@link #isLeader} is true.
    *
    * @param timeout the maximum time to wait
-   * @return the term, or empty if the timeout expired or the member was closed
+   * @return true if this member is the leader; false if the timeout expired or it has stopped
    * @throws InterruptedException if the thread is interrupted while waiting
    */
-  OptionalLong waitUntilLeader(Duration timeout) throws InterruptedException;
+  boolean waitUntilLeader(Duration timeout) throws InterruptedException;
 
   /**
    * Registers a callback that runs each time {@link #isLeader} becomes true, and soon after this
-   * call if it is true already.
+   * call if it is true already. It concerns the leader of the Raft cluster. To choose a process for
+   * a job, use {@link LeaderElection#onLeader}, which also works on clients.
    *
    * <p>All leadership callbacks run in order on one dedicated thread. A term that ends before its
    * callbacks begin is skipped. A slow callback delays later callbacks but not the member.
@@ -172,14 +180,18 @@ public interface BalsaMember extends Balsa {
    *
    * @param callback receives the term, which increases with each leader and can serve as a fencing
    *     token
+   * @return the subscription, which removes the callback
    */
-  void onLeader(LongConsumer callback);
+  Subscription onRaftLeader(LongConsumer callback);
 
   /**
    * Registers a callback that runs each time this member stops being the leader, including when it
    * closes or fails. Another member may already be the leader by then.
    *
    * @param callback receives the term that has ended
+   * @return the subscription, which removes the callback
+   * @see #onRaftLeader
+   * @see LeaderElection#onFollower
    */
-  void onFollower(LongConsumer callback);
+  Subscription onRaftFollower(LongConsumer callback);
 }

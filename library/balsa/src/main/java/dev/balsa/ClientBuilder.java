@@ -23,6 +23,8 @@ import javax.net.ssl.SSLContext;
  *
  * <p>A builder is not thread-safe.
  *
+ * <p>Applications must not implement this interface; a release may add methods.
+ *
  * @see Balsa#client
  */
 public interface ClientBuilder {

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * long balance = bank.apply(new Deposit("ann", 500));
  * }
  *
+ * <p>Applications must not implement this interface; a release may add methods.
+ *
  * @param <C> the type of commands
  * @param <R> the type of results
  */

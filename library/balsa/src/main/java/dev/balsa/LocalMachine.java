@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * int accounts = member.machine(Bank.class).read(bank -> bank.accounts.size());
  * }
  *
+ * <p>Applications must not implement this interface; a release may add methods.
+ *
  * @param <M> the class of the state machine
  * @param <C> the type of commands
  * @param <R> the type of results

@@ -41,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Commands, results and snapshots are encoded as by {@link Codec#json(Class)}, except that the
  * type {@code byte[]} is stored as it is. A command may be nested 250 levels deep.
  *
+ * <p>Applications may implement this interface.
+ *
  * @param <C> the type of commands, usually a sealed interface of records
  * @param <R> the type of results, which may be {@link Void} or an {@link java.util.Optional}
  * @param <S> the type of the state in a snapshot

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each method checks its own arguments, and {@link #start} checks their combination. Not
  * thread-safe.
+ *
+ * <p>Applications must not implement this interface; a release may add methods.
  */
 public interface MemberBuilder {
   /**

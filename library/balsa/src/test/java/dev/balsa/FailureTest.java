@@ -78,7 +78,7 @@ class FailureTest {
           .isInstanceOf(RejectedException.class);
       // The previous leader may have transferred leadership to this member.
       Await.until("the last member steps down", () -> !alone.isLeader());
-      assertThat(alone.waitUntilLeader(Duration.ofMillis(50))).isEmpty();
+      assertThat(alone.waitUntilLeader(Duration.ofMillis(50))).isFalse();
       assertThat(alone.waitUntilReady(Duration.ofMillis(50))).isFalse();
       assertThat(alone.value("x", Integer.class).local().value()).isNull();
     }
@@ -220,7 +220,7 @@ class FailureTest {
     MemberConfig cluster = Clusters.of(1).directory(root.resolve("d"));
     try (EmbeddedMember balsa = cluster.start(1)) {
       assertThat(balsa.waitUntilReady(longest)).isTrue();
-      assertThat(balsa.waitUntilLeader(longest)).isPresent();
+      assertThat(balsa.waitUntilLeader(longest)).isTrue();
     }
   }
 
@@ -312,7 +312,7 @@ class FailureTest {
     assertThatThrownBy(() -> alone.value("x", Integer.class).get())
         .isInstanceOf(RejectedException.class);
     assertThat(alone.waitUntilReady(Await.TIMEOUT)).isFalse();
-    assertThat(alone.waitUntilLeader(Await.TIMEOUT)).isEmpty();
+    assertThat(alone.waitUntilLeader(Await.TIMEOUT)).isFalse();
   }
 
   @Test

@@ -71,11 +71,11 @@ class LeadershipTest {
     becomes(RoleName.LEADER, 3);
     applies(2);
     assertThat(leadership.callbacks().term()).isZero();
-    assertThat(leadership.callbacks().await(Duration.ofMillis(1))).isEmpty();
+    assertThat(leadership.callbacks().await(Duration.ofMillis(1))).isFalse();
     applies(3);
     assertThat(next()).isEqualTo("leader 3");
     assertThat(leadership.callbacks().term()).isEqualTo(3);
-    assertThat(leadership.callbacks().await(Duration.ZERO)).hasValue(3);
+    assertThat(leadership.callbacks().await(Duration.ZERO)).isTrue();
   }
 
   @Test
@@ -148,7 +148,7 @@ class LeadershipTest {
     leadership.callbacks().start();
     becomes(RoleName.LEADER, 1);
     applies(1);
-    assertThat(leadership.callbacks().await(ChronoUnit.FOREVER.getDuration())).hasValue(1);
+    assertThat(leadership.callbacks().await(ChronoUnit.FOREVER.getDuration())).isTrue();
   }
 
   @Test
@@ -156,7 +156,7 @@ class LeadershipTest {
     leadership.callbacks().start();
     becomes(RoleName.LEADER, 1);
     applies(1);
-    assertThat(leadership.callbacks().await(Await.TIMEOUT)).hasValue(1);
+    assertThat(leadership.callbacks().await(Await.TIMEOUT)).isTrue();
     listen();
     assertThat(next()).isEqualTo("leader 1");
     leadership.callbacks().close(Await.TIMEOUT.toMillis());
@@ -210,12 +210,12 @@ class LeadershipTest {
     BlockingQueue<Long> ended = new LinkedBlockingQueue<>();
     try (ThreeMembers members = ThreeMembers.start(root)) {
       for (EmbeddedMember balsa : members.all()) {
-        balsa.onLeader(term -> {
+        balsa.onRaftLeader(term -> {
           Integer local = balsa.value("counter", Integer.class).local().value();
           seenByTerm.put(term, local == null ? 0 : local);
           terms.add(term);
         });
-        balsa.onFollower(ended::add);
+        balsa.onRaftFollower(ended::add);
       }
       long first = take(terms);
       DistributedValue<Integer> counter =

@@ -50,7 +50,7 @@ class RecipeThreadsTest {
         });
       }
       try (LeaderElection election = member.election("e").campaign()) {
-        assertThat(election.waitUntilLeader(Await.TIMEOUT)).isPresent();
+        assertThat(election.waitUntilLeader(Await.TIMEOUT)).isNotNull();
       }
       assertThat(member.barrier("b", THREADS).await(Await.TIMEOUT)).isEqualTo(round);
     }

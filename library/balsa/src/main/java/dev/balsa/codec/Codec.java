@@ -17,6 +17,8 @@ import java.util.Objects;
  * <p>Equal values must be encoded as equal bytes in every process, and {@code
  * decode(encode(value))} must equal the value. Implementations must be thread-safe.
  *
+ * <p>Applications may implement this interface.
+ *
  * @param <T> the type of the values, which are never null
  */
 public interface Codec<T> {
@@ -151,6 +153,8 @@ public interface Codec<T> {
 
   /**
    * One direction of a codec; see {@link Codec#of}. Implementations must be thread-safe.
+   *
+   * <p>Applications may implement this interface.
    *
    * @param <A> the type of the input
    * @param <B> the type of the result

@@ -46,6 +46,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -190,6 +191,14 @@ public abstract class BalsaInstance implements Balsa {
   @Override
   public <R extends @Nullable Object> R transaction(Function<Transaction, R> body) {
     return new Transactions(requests).run(body);
+  }
+
+  @Override
+  public void runInTransaction(Consumer<Transaction> body) {
+    transaction(tx -> {
+      body.accept(tx);
+      return true;
+    });
   }
 
   @Override

@@ -10,6 +10,8 @@ import java.time.Duration;
  * or lost before it is {@linkplain #done done}, the element becomes available again at its old
  * position. Deliveries are thread-safe.
  *
+ * <p>Applications must not implement this interface; a release may add methods.
+ *
  * @param <T> the type of the element
  */
 public interface Delivery<T> extends Hold {

@@ -20,6 +20,8 @@ import java.util.concurrent.TimeoutException;
  *
  * <p>Barriers are thread-safe and follow the {@linkplain DistributedLock##waiting rules for
  * waiting}. Methods throw {@link RequestFailedException} if a request fails.
+ *
+ * <p>Applications must not implement this interface; a release may add methods.
  */
 public interface DistributedBarrier {
   /**

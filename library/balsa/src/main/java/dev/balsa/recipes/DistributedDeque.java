@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Instances are thread-safe. The {@linkplain dev.balsa.recipes package documentation} describes
  * consistency, null arguments and exceptions.
  *
+ * <p>Applications must not implement this interface; a release may add methods.
+ *
  * @param <T> the type of the elements
  */
 public interface DistributedDeque<T> {

@@ -17,6 +17,8 @@ import java.time.Duration;
  *
  * <p>Latches are thread-safe and follow the {@linkplain DistributedLock##waiting rules for
  * waiting}. Methods throw {@link RequestFailedException} if a request fails.
+ *
+ * <p>Applications must not implement this interface; a release may add methods.
  */
 public interface DistributedLatch {
   /**

@@ -43,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Locks are thread-safe, and two locks with the same name from the same instance are equal. A
  * lock that is neither held nor awaited stores nothing, so it need not be deleted.
+ *
+ * <p>Applications must not implement this interface; a release may add methods.
  */
 public interface DistributedLock extends Lock {
   /**

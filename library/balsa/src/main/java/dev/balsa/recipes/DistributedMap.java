@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Instances are thread-safe. The {@linkplain dev.balsa.recipes package documentation} describes
  * consistency, null arguments and exceptions.
  *
+ * <p>Applications must not implement this interface; a release may add methods.
+ *
  * @param <K> the type of the keys
  * @param <V> the type of the values
  */

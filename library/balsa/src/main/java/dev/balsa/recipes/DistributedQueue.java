@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * The waiting consumers of one member or client are served in order; different instances compete.
  * Methods throw {@link RequestFailedException} if a request fails.
  *
+ * <p>Applications must not implement this interface; a release may add methods.
+ *
  * @param <T> the type of the elements
  */
 public interface DistributedQueue<T> {

@@ -21,6 +21,8 @@ import java.util.concurrent.locks.ReadWriteLock;
  * to no thread, so these rules do not apply to them.
  *
  * <p>Read-write locks are thread-safe. Each side follows the rules of {@link DistributedLock}.
+ *
+ * <p>Applications must not implement this interface; a release may add methods.
  */
 public interface DistributedReadWriteLock extends ReadWriteLock {
   /** {@return the lock for reading} */

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Semaphores are thread-safe and follow the {@linkplain DistributedLock##waiting rules for
  * waiting}. Methods throw {@link RequestFailedException} if a request fails.
+ *
+ * <p>Applications must not implement this interface; a release may add methods.
  */
 public interface DistributedSemaphore {
   /**

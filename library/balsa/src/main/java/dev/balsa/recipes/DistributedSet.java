@@ -17,6 +17,8 @@ import java.util.Set;
  * <p>Instances are thread-safe. The {@linkplain dev.balsa.recipes package documentation} describes
  * consistency, null arguments and exceptions.
  *
+ * <p>Applications must not implement this interface; a release may add methods.
+ *
  * @param <T> the type of the elements
  */
 public interface DistributedSet<T> {

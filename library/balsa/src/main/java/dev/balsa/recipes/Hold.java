@@ -14,15 +14,17 @@ import dev.balsa.exception.LockLostException;
  *
  * {@snippet :
  * try (Hold hold = balsa.lock("report").acquire()) {
- *   balsa.transaction(tx -> {
+ *   balsa.runInTransaction(tx -> {
  *     tx.require(hold);
- *     return balsa.counter("reports").within(tx).addAndGet(1);
+ *     balsa.counter("reports").within(tx).add(1);
  *   });
  * }
  * }
  *
  * <p>Holds are thread-safe and do not belong to a thread, except that the hold of {@link
  * DistributedLock#current} is lost when the thread that locked it ends.
+ *
+ * <p>Applications must not implement this interface; a release may add methods.
  */
 public interface Hold extends AutoCloseable {
   /**
@@ -49,9 +51,10 @@ public interface Hold extends AutoCloseable {
    * lost. It does not run if the hold is closed first. Exceptions from the action are logged.
    *
    * @param action the action
-   * @return this hold
+   * @return the subscription, which removes the action; it ends when the action has returned or
+   *     this hold is closed first
    */
-  Hold onLost(Runnable action);
+  Subscription onLost(Runnable action);
 
   /**
    * Releases this hold, even if the thread is interrupted. If the cluster does not respond within

@@ -13,6 +13,8 @@ package dev.balsa.recipes;
  *
  * <p>Instances are thread-safe. The {@linkplain dev.balsa.recipes package documentation} describes
  * consistency, null arguments and exceptions.
+ *
+ * <p>Applications must not implement this interface; a release may add methods.
  */
 public interface IdGenerator {
   /**

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes part in the election of one leader for a name. Each object is a separate participant, which
@@ -25,6 +26,8 @@ import java.util.function.LongConsumer;
  *
  * <p>Elections are thread-safe. An election without candidates stores nothing, so it need not be
  * deleted.
+ *
+ * <p>Applications must not implement this interface; a release may add methods.
  */
 public interface LeaderElection extends AutoCloseable {
   /**
@@ -53,8 +56,10 @@ public interface LeaderElection extends AutoCloseable {
    * again after a second. A listener that is still running when the hold is lost is interrupted.
    *
    * @param listener receives the hold of the term
+   * @return the subscription, which removes the listener
+   * @see dev.balsa.BalsaMember#onRaftLeader
    */
-  void onLeader(Consumer<Hold> listener);
+  Subscription onLeader(Consumer<Hold> listener);
 
   /**
    * Registers a listener that is called whenever this candidate stops being the leader. After a
@@ -62,8 +67,9 @@ public interface LeaderElection extends AutoCloseable {
    * misses no call. Exceptions are logged.
    *
    * @param listener receives the token of the term that has ended
+   * @return the subscription, which removes the listener
    */
-  void onFollower(LongConsumer listener);
+  Subscription onFollower(LongConsumer listener);
 
   /**
    * Registers a listener that is called with the current leader and after each change, until this
@@ -71,9 +77,10 @@ public interface LeaderElection extends AutoCloseable {
    * Exceptions are logged.
    *
    * @param listener receives the leader's value, or empty if there is no candidate
+   * @return the subscription, which removes the listener
    * @throws IllegalStateException if this participant is closed
    */
-  void onLeaderChange(Consumer<Optional<String>> listener);
+  Subscription onLeaderChange(Consumer<Optional<String>> listener);
 
   /**
    * Waits until this candidate is the leader.
@@ -90,11 +97,11 @@ public interface LeaderElection extends AutoCloseable {
    * case.
    *
    * @param timeout the maximum time to wait
-   * @return the hold of the term, or empty if the timeout elapses or this participant is closed
+   * @return the hold of the term, or null if the timeout elapses or this participant is closed
    * @throws IllegalStateException if this participant has not started campaigning
    * @throws InterruptedException if the thread is interrupted on entry or while waiting
    */
-  Optional<Hold> waitUntilLeader(Duration timeout) throws InterruptedException;
+  @Nullable Hold waitUntilLeader(Duration timeout) throws InterruptedException;
 
   /**
    * Returns whether this candidate is the leader, without sending a request.

@@ -20,6 +20,8 @@ import java.util.NoSuchElementException;
  *
  * <p>Instances are immutable and need not be closed.
  *
+ * <p>Applications must not implement this interface; a release may add methods.
+ *
  * @param <K> the type of the keys
  * @param <V> the type of the values
  */

@@ -22,6 +22,8 @@ package dev.balsa.recipes;
  * <p>Instances are thread-safe. Each keeps up to 10,000 decoded values and returns the same objects
  * to all callers, so values must be immutable.
  *
+ * <p>Applications must not implement this interface; a release may add methods.
+ *
  * @param <K> the type of the keys
  * @param <V> the type of the values
  */

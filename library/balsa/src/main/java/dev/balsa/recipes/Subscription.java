@@ -4,21 +4,24 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registration of a listener, which lasts until it or its {@code Balsa} instance is closed.
- * Instances are thread-safe.
+ * The registration of a listener, an action or an observer. It lasts until it is closed, or until
+ * the source of its events ends: the hold, the election or the {@code Balsa} instance. You need to
+ * close it only to remove the listener earlier. Instances are thread-safe.
+ *
+ * <p>Applications must not implement this interface; a release may add methods.
  */
 public interface Subscription extends AutoCloseable {
   /**
-   * Returns a future that completes when the listener receives no further changes. It completes
-   * normally if this subscription is closed or its {@code Balsa} instance stops. It fails with the
-   * cause if the cluster ends the subscription, for example after the client has lost its
-   * permission to read the map. Dependent actions may block.
+   * Returns a future that completes when the listener can no longer be called. It completes
+   * normally if this subscription or its source is closed, or its {@code Balsa} instance stops. It
+   * fails with the cause if the cluster ends the subscription, for example after the client has
+   * lost its permission to read a map or an election. Dependent actions may block.
    *
    * @return a new future; completing or canceling it has no effect on this subscription
    */
   CompletableFuture<@Nullable Void> terminated();
 
-  /** Stops calling the listener, without waiting for a call in progress. Idempotent. */
+  /** Removes the listener, without waiting for a call in progress. Idempotent. */
   @Override
   void close();
 }

@@ -21,6 +21,8 @@ import dev.balsa.exception.LockLostException;
  * }
  *
  * <p>Only the thread that runs the body may use a transaction, and only until the body returns.
+ *
+ * <p>Applications must not implement this interface; a release may add methods.
  */
 public interface Transaction {
   /**

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Implementations must be thread-safe and must not block. Their exceptions do not affect the
  * request; the first one is logged.
+ *
+ * <p>Applications may implement this interface.
  */
 @FunctionalInterface
 public interface RequestObserver {
@@ -29,7 +31,11 @@ public interface RequestObserver {
    */
   Observation begin(String operation);
 
-  /** Receives the events of one request. Reads, and the requests of a client, only end. */
+  /**
+   * Receives the events of one request. Reads, and the requests of a client, only end.
+   *
+   * <p>Applications may implement this interface.
+   */
   @FunctionalInterface
   interface Observation {
     /** Called each time an embedded member sends or resends a write. */

@@ -74,8 +74,8 @@ public final class DemoClient implements AutoCloseable {
           }
         };
     DemoClient client = new DemoClient(pauseMillis, first, second, variable, done);
-    balsa.onLeader(client::setLeaderTerm);
-    balsa.onFollower(term -> client.setLeaderTerm(0));
+    balsa.onRaftLeader(client::setLeaderTerm);
+    balsa.onRaftFollower(term -> client.setLeaderTerm(0));
     return client;
   }
 

@@ -9,13 +9,18 @@ import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaType;
 import dev.balsa.testing.LintTest;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Keeps the exported API small and self-contained. */
@@ -66,6 +71,66 @@ final class ExportsTest {
 
   private static boolean mentionsJackson(JavaClass type) {
     return mentioned(type).anyMatch(each -> each.getName().contains(".jackson."));
+  }
+
+  /** {@code bin/check-api} reads the first sentence too. */
+  @Test
+  void everyInterfaceSaysWhetherApplicationsImplementIt() {
+    String closed = "<p>Applications must not implement this interface; a release may add methods.";
+    String open = "<p>Applications may implement this interface.";
+    List<JavaClass> interfaces =
+        promised()
+            .filter(type -> type.isInterface() && !type.isAnnotation())
+            .filter(type -> !type.reflect().isSealed())
+            .toList();
+    assertThat(interfaces).hasSizeGreaterThan(25);
+    for (JavaClass type : interfaces) {
+      String source = source(type);
+      int declaration = source.indexOf(" interface " + type.getSimpleName());
+      assertThat(source.substring(source.lastIndexOf("/**", declaration), declaration))
+          .as("the Javadoc of %s", type.getName())
+          .containsAnyOf(closed, open);
+      assertThat(source.contains(closed) && source.contains(open))
+          .as("the file of %s has both kinds, which bin/check-api cannot tell apart", type)
+          .isFalse();
+    }
+  }
+
+  private static String source(JavaClass type) {
+    String file = "/src/main/java/" + type.getName().split("\\$", 2)[0].replace('.', '/');
+    String module =
+        Modules.ALL.stream()
+            .filter(each -> in(each + "/target").test(type))
+            .findAny()
+            .orElseThrow();
+    return Modules.read(module + file + ".java");
+  }
+
+  /** See docs/library/recipes/README.md#timeouts. */
+  @Test
+  void everyTimeoutIsReportedAsInJavaUtilConcurrent() {
+    List<Method> waits =
+        promised()
+            .flatMap(type -> Stream.of(type.reflect().getDeclaredMethods()))
+            .filter(method -> Modifier.isPublic(method.getModifiers()))
+            .filter(method -> List.of(method.getParameterTypes()).contains(Duration.class))
+            .filter(method -> declares(method, InterruptedException.class))
+            .toList();
+    assertThat(waits)
+        .hasSizeGreaterThan(8)
+        .allMatch(method ->
+            method.getReturnType() == boolean.class
+                || method.getAnnotatedReturnType().isAnnotationPresent(Nullable.class)
+                || declares(method, TimeoutException.class));
+  }
+
+  private static boolean declares(Method method, Class<?> exception) {
+    return List.of(method.getExceptionTypes()).contains(exception);
+  }
+
+  private static Stream<JavaClass> promised() {
+    return Stream.concat(Exports.TYPES.stream(), Exports.of("testing/testkit").stream())
+        .filter(type -> !type.getPackageName().startsWith("dev.balsa.internal"));
   }
 
   @Test

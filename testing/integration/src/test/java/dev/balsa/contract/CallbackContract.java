@@ -2,6 +2,7 @@ package dev.balsa.contract;
 
 import static dev.balsa.contract.Deployment.inBackground;
 import static dev.balsa.contract.Deployment.newName;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -145,7 +146,7 @@ interface CallbackContract extends Deployment {
       });
       one.campaign();
       Hold former = Await.result(failed);
-      Hold current = two.campaign().waitUntilLeader(Await.TIMEOUT).orElseThrow();
+      Hold current = requireNonNull(two.campaign().waitUntilLeader(Await.TIMEOUT));
       assertThat(addIfHeld(second(), current, name)).isOne();
       assertThatThrownBy(() -> addIfHeld(first(), former, name))
           .isInstanceOf(LockLostException.class);
@@ -154,10 +155,9 @@ interface CallbackContract extends Deployment {
 
   private static long addIfHeld(Balsa balsa, Hold hold, String name) {
     DistributedCounter counter = balsa.counter(name);
-    balsa.transaction(tx -> {
+    balsa.runInTransaction(tx -> {
       tx.require(hold);
       counter.within(tx).add(1);
-      return true;
     });
     return counter.get();
   }

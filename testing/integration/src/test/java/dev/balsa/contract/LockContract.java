@@ -139,7 +139,7 @@ interface LockContract extends Deployment {
       two.onLeaderChange(observed::add);
       assertThat(two.leader()).isEmpty();
       long token = one.campaign("one").waitUntilLeader().token();
-      assertThat(two.campaign("two").waitUntilLeader(BRIEFLY)).isEmpty();
+      assertThat(two.campaign("two").waitUntilLeader(BRIEFLY)).isNull();
       assertThat(two.leader()).contains("one");
       one.resign();
       assertThat(two.waitUntilLeader().token()).isGreaterThan(token);

@@ -68,8 +68,8 @@ class TestClusterTest {
   void pausedLeaderIsReplaced(TestCluster cluster) {
     int first = cluster.leader();
     List<String> told = Collections.synchronizedList(new ArrayList<>());
-    cluster.member(first).onLeader(term -> told.add("leads"));
-    cluster.member(first).onFollower(term -> told.add("follows"));
+    cluster.member(first).onRaftLeader(term -> told.add("leads"));
+    cluster.member(first).onRaftFollower(term -> told.add("follows"));
     cluster.advance(Duration.ofSeconds(1));
     assertThat(told).containsExactly("leads");
     cluster.pause(first);

@@ -6,6 +6,7 @@ import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.Watch;
 import dev.balsa.internal.backend.WatchListener;
 import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.Callback;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.history.Change;
@@ -16,26 +17,22 @@ import dev.balsa.recipes.MapChange;
 import dev.balsa.recipes.Subscription;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the events of a watch to an application's listener, on a dedicated thread. */
-final class MapSubscription<K, V> implements Subscription, WatchListener {
+final class MapSubscription<K, V> implements WatchListener {
   private static final System.Logger LOGGER = AsyncLogger.of(Subscription.class);
 
   /** The size of undelivered changes at which the watch pauses. */
   private static final long BUFFER_BYTES_MAX = 256 << 10;
 
   private final ApplicationThreads threads;
-  private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<>();
   private final Function<Change, MapChange<K, V>> decoder;
-  private final Consumer<MapChange<K, V>> listener;
+  private final Callback<Consumer<MapChange<K, V>>> callback;
   private final Signal arrived = new Signal();
-  private volatile @Nullable Watch watch;
-  private volatile boolean isClosed;
 
   /** Decoding runs the application's codecs, so it is left to the listener's thread. */
   private List<Supplier<MapChange<K, V>>> buffer = new ArrayList<>();
@@ -48,7 +45,7 @@ final class MapSubscription<K, V> implements Subscription, WatchListener {
       Consumer<MapChange<K, V>> listener) {
     this.threads = threads;
     this.decoder = decoder;
-    this.listener = listener;
+    this.callback = new Callback<>(threads, listener);
   }
 
   static <K, V> Subscription start(
@@ -59,9 +56,10 @@ final class MapSubscription<K, V> implements Subscription, WatchListener {
       Consumer<MapChange<K, V>> listener) {
     var subscription = new MapSubscription<>(backend.threads(), decoder, listener);
     Watch watch = backend.watch(keys, afterRevision, subscription);
-    subscription.watch = watch;
+    subscription.callback.whenEnded(watch::close);
+    subscription.callback.whenEnded(subscription.arrived::raise);
     backend.threads().callbacks().execute(() -> subscription.run(watch));
-    return subscription;
+    return subscription.callback;
   }
 
   @Override
@@ -92,20 +90,17 @@ final class MapSubscription<K, V> implements Subscription, WatchListener {
 
   @Override
   public void onFailure(RuntimeException failure) {
-    isClosed = true;
     RuntimeException cause = Failures.convert(failure);
     if (!(cause instanceof RejectedException rejected
         && rejected.reason() == RejectedException.Reason.CLOSED)) {
       LOGGER.log(System.Logger.Level.ERROR, "a listener has stopped: " + failure.getMessage());
-      terminated.completeExceptionally(cause);
     }
-    terminated.complete(null);
-    arrived.raise();
+    callback.end(cause);
   }
 
   private void run(Watch source) {
     try (source) {
-      while (!isClosed) {
+      while (!callback.hasEnded()) {
         List<Supplier<MapChange<K, V>>> batch;
         boolean isPaused;
         synchronized (this) {
@@ -140,9 +135,7 @@ final class MapSubscription<K, V> implements Subscription, WatchListener {
 
   private void deliver(Supplier<MapChange<K, V>> change) {
     try {
-      if (!isClosed) {
-        listener.accept(change.get());
-      }
+      callback.invoke(listener -> listener.accept(change.get()));
     } catch (Throwable thrown) {
       LOGGER.log(
           System.Logger.Level.WARNING,
@@ -151,21 +144,5 @@ final class MapSubscription<K, V> implements Subscription, WatchListener {
     }
     // Clear any interrupt set by the listener, which would silently stop the subscription.
     Thread.interrupted();
-  }
-
-  @Override
-  public CompletableFuture<@Nullable Void> terminated() {
-    return threads.<@Nullable Void, @Nullable Void>after(terminated, nothing -> null);
-  }
-
-  @Override
-  public void close() {
-    isClosed = true;
-    terminated.complete(null);
-    Watch source = watch;
-    if (source != null) {
-      source.close();
-    }
-    arrived.raise();
   }
 }

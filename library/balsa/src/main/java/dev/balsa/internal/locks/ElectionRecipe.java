@@ -3,6 +3,8 @@ package dev.balsa.internal.locks;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.threads.Callback;
+import dev.balsa.internal.threads.CallbackList;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.LeaderCallbacks;
 import dev.balsa.internal.threads.Signal;
@@ -11,12 +13,11 @@ import dev.balsa.kv.requests.KvError;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
+import dev.balsa.recipes.Subscription;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ public final class ElectionRecipe implements LeaderElection {
   private final Bytes prefix;
   private final LeaderCallbacks callbacks;
   private final Signal changed = new Signal();
-  private final List<Signal> observers = new CopyOnWriteArrayList<>();
+  private final CallbackList<Consumer<Optional<String>>> observers;
   private volatile @Nullable LeasedKey candidacy;
 
   /** The key of the current or the last term. Unlike a candidacy, it has been granted. */
@@ -55,6 +56,7 @@ public final class ElectionRecipe implements LeaderElection {
     this.context = context;
     this.prefix = prefix;
     this.callbacks = new LeaderCallbacks("balsa-election", context.threads());
+    this.observers = new CallbackList<>(context.threads());
   }
 
   @Override
@@ -69,24 +71,43 @@ public final class ElectionRecipe implements LeaderElection {
     if (isCampaigning) {
       throw new IllegalStateException("already campaigning in " + this);
     }
-    start(() -> run(value));
+    begin();
+    context.threads().callbacks().execute(() -> run(value));
     isCampaigning = true;
     return this;
   }
 
-  private synchronized void start(Runnable task) {
+  /** Prepares a campaign or an observation. */
+  private void begin() {
     if (isClosed) {
       throw closed();
     }
     context.lease().requireOpen();
-    context.elections().add(this);
-    context.threads().callbacks().execute(task);
+    endWithInstance();
+  }
+
+  /** Makes the member or client end this participant and its subscriptions when it stops. */
+  private synchronized void endWithInstance() {
+    if (!isClosed) {
+      context.elections().add(this);
+    }
+    if (context.requests().backend().stopped().isDone()) {
+      onInstanceStopped();
+    }
+  }
+
+  /** Ends the subscriptions, unless a campaign will notice the stop and close this participant. */
+  void onInstanceStopped() {
+    if (!isCampaigning) {
+      callbacks.stop(null);
+    }
   }
 
   @Override
-  public void onLeader(Consumer<Hold> listener) {
+  public Subscription onLeader(Consumer<Hold> listener) {
     Objects.requireNonNull(listener, "listener");
-    callbacks.onLeader(token -> {
+    endWithInstance();
+    return callbacks.onLeader(token -> {
       try {
         listener.accept(Objects.requireNonNull(leadership));
       } catch (Throwable thrown) {
@@ -105,19 +126,26 @@ public final class ElectionRecipe implements LeaderElection {
   }
 
   @Override
-  public void onFollower(LongConsumer listener) {
-    callbacks.onFollower(listener);
+  public Subscription onFollower(LongConsumer listener) {
+    endWithInstance();
+    return callbacks.onFollower(listener);
   }
 
   @Override
-  public void onLeaderChange(Consumer<Optional<String>> listener) {
-    Objects.requireNonNull(listener, "listener");
-    start(() -> observe(listener));
+  public synchronized Subscription onLeaderChange(Consumer<Optional<String>> listener) {
+    begin();
+    Callback<Consumer<Optional<String>>> callback = observers.add(listener);
+    context.threads().callbacks().execute(() -> observe(callback));
+    return callback;
   }
 
   @Override
   public Hold waitUntilLeader() throws InterruptedException {
-    return waitUntilLeader(ChronoUnit.FOREVER.getDuration()).orElseThrow(this::closed);
+    Hold hold = waitUntilLeader(ChronoUnit.FOREVER.getDuration());
+    if (hold == null) {
+      throw closed();
+    }
+    return hold;
   }
 
   private IllegalStateException closed() {
@@ -127,16 +155,14 @@ public final class ElectionRecipe implements LeaderElection {
   }
 
   @Override
-  public Optional<Hold> waitUntilLeader(Duration timeout) throws InterruptedException {
+  public @Nullable Hold waitUntilLeader(Duration timeout) throws InterruptedException {
     context.rejectInTransaction();
     Retries.throwIfInterrupted();
     if (!isCampaigning) {
       throw new IllegalStateException("not campaigning in " + this + "; call campaign() first");
     }
     // isLeader also ends a term whose lease has expired, so the wait does not report that term.
-    return isLeader() || callbacks.await(timeout).isPresent()
-        ? Optional.ofNullable(leadership)
-        : Optional.empty();
+    return isLeader() || callbacks.await(timeout) ? leadership : null;
   }
 
   @Override
@@ -161,13 +187,14 @@ public final class ElectionRecipe implements LeaderElection {
     synchronized (this) {
       isClosed = true;
     }
+    observers.end(closeCause);
+    callbacks.stop(closeCause);
     callbacks.close(CALLBACKS_MILLIS_MAX);
     LeasedKey own = candidacy;
     if (own != null && callbacks.isFollowerNotified() && !isLeftToExpire) {
       own.abandon();
     }
     changed.raise();
-    observers.forEach(Signal::raise);
     context.elections().remove(this);
   }
 
@@ -267,23 +294,23 @@ public final class ElectionRecipe implements LeaderElection {
     callbacks.awaitFollowerNotified();
   }
 
-  private void observe(Consumer<Optional<String>> listener) {
+  private void observe(Callback<Consumer<Optional<String>>> callback) {
     Signal signal = new Signal();
-    observers.add(signal);
+    callback.whenEnded(signal::raise);
     WaitQueue queue = WaitQueue.open(context, WaitQueue.Kind.EXCLUSIVE, prefix);
     try (queue) {
       queue.addObserver(signal);
       queue.load();
       boolean hasReported = false;
       KeyValue reported = null;
-      while (!isClosed) {
+      while (!callback.hasEnded()) {
         queue.throwIfFailed();
         boolean isLoaded = queue.isLoaded();
         KeyValue leader = queue.oldest();
         if (isLoaded && !(hasReported && Objects.equals(leader, reported))) {
           hasReported = true;
           reported = leader;
-          report(listener, leader);
+          callback.invoke(listener -> report(listener, leader));
         } else {
           signal.await(context.noDeadline());
         }

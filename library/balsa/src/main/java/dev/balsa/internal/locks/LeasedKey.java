@@ -5,6 +5,8 @@ import dev.balsa.exception.LockLostException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.requests.PendingResult;
 import dev.balsa.internal.requests.TransactionRequests;
+import dev.balsa.internal.threads.Callback;
+import dev.balsa.internal.threads.CallbackList;
 import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.Compare;
@@ -15,6 +17,7 @@ import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.Hold;
+import dev.balsa.recipes.Subscription;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +39,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   private final long token;
   private final Signal changed;
   private final AtomicBoolean isClosed = new AtomicBoolean();
+  private final CallbackList<Runnable> lossActions;
 
   /** Completes with the reason for the loss. Never completes if the key is closed first. */
   private final CompletableFuture<String> loss = new CompletableFuture<>();
@@ -57,6 +61,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
     this.key = key;
     this.token = token;
     this.changed = changed;
+    this.lossActions = new CallbackList<>(context.threads());
   }
 
   /** Starts treating lease expiry or deletion of the key as a loss. */
@@ -90,6 +95,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   }
 
   private void unwatch() {
+    settleLossActions();
     lease.detach(this);
     mirror.detach(this);
   }
@@ -181,23 +187,33 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   }
 
   @Override
-  public final Hold onLost(Runnable action) {
-    Objects.requireNonNull(action, "action");
-    whenLost(() ->
-        context
-            .threads()
-            .callbacks()
-            .execute(() -> {
-              try {
-                action.run();
-              } catch (Throwable thrown) {
-                LOGGER.log(
-                    System.Logger.Level.WARNING,
-                    "onLost callback of " + this + " threw an exception",
-                    thrown);
-              }
-            }));
-    return this;
+  public final Subscription onLost(Runnable action) {
+    Subscription subscription = lossActions.add(Objects.requireNonNull(action, "action"));
+    settleLossActions();
+    return subscription;
+  }
+
+  /** Starts the waiting actions if the key is lost, and discards them if it was closed first. */
+  private void settleLossActions() {
+    if (loss.isDone()) {
+      for (Callback<Runnable> action : lossActions.drain()) {
+        context.threads().callbacks().execute(() -> runLossAction(action));
+      }
+    } else if (isClosed.get()) {
+      lossActions.end(null);
+    }
+  }
+
+  private void runLossAction(Callback<Runnable> action) {
+    try {
+      action.invoke(Runnable::run);
+    } catch (Throwable thrown) {
+      LOGGER.log(
+          System.Logger.Level.WARNING,
+          "onLost callback of " + this + " threw an exception",
+          thrown);
+    }
+    action.end(null);
   }
 
   /**

@@ -50,7 +50,7 @@ public final class RecipeContext {
     this.lease = lease;
     this.threadHolds = lease.threadHolds();
     this.address = address;
-    var unused = requests.backend().stopped().thenRun(lease::stop);
+    var unused = requests.backend().stopped().thenRun(this::stop);
   }
 
   /** Returns a key or prefix without its trailing slash, for messages. */
@@ -101,7 +101,7 @@ public final class RecipeContext {
     return idleConsumers;
   }
 
-  /** Returns the elections that are campaigning or observing, oldest first. */
+  /** Returns the elections that are campaigning or have had listeners, oldest first. */
   Set<ElectionRecipe> elections() {
     return elections;
   }
@@ -174,6 +174,7 @@ public final class RecipeContext {
   /** Marks all holds as lost after the node has stopped. Never blocks. */
   public void stop() {
     lease.stop();
+    List.copyOf(elections).forEach(ElectionRecipe::onInstanceStopped);
   }
 
   /** Closes all elections, then waits for the remaining holds; see {@link SharedLease#close}. */

@@ -27,6 +27,7 @@ import dev.balsa.node.NodeObserver;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.sessions.Sessions;
+import dev.balsa.recipes.Subscription;
 import dev.balsa.telemetry.Metric;
 import dev.balsa.telemetry.RequestObserver;
 import java.io.IOException;
@@ -38,7 +39,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -187,6 +187,8 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
                     (nothing, failure) -> {
                       recipes.stop();
                       backend.stop();
+                      leadership.stop(null);
+                      observers.stop();
                       if (failure != null) {
                         // Creating a file may fail before the periodic check notices the cause.
                         member.checkDirectory();
@@ -240,17 +242,17 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   }
 
   @Override
-  public void onLeader(LongConsumer term) {
-    leadership.onLeader(term);
+  public Subscription onRaftLeader(LongConsumer callback) {
+    return leadership.onLeader(callback);
   }
 
   @Override
-  public void onFollower(LongConsumer term) {
-    leadership.onFollower(term);
+  public Subscription onRaftFollower(LongConsumer callback) {
+    return leadership.onFollower(callback);
   }
 
   @Override
-  public OptionalLong waitUntilLeader(Duration timeout) throws InterruptedException {
+  public boolean waitUntilLeader(Duration timeout) throws InterruptedException {
     return leadership.await(timeout);
   }
 
@@ -376,8 +378,8 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   }
 
   @Override
-  public void observe(RequestObserver observer) {
-    observers.add(observer);
+  public Subscription observe(RequestObserver observer) {
+    return observers.add(observer);
   }
 
   @Override

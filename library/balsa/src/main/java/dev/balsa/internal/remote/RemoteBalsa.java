@@ -5,6 +5,7 @@ import dev.balsa.internal.BalsaInstance;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.recipes.Subscription;
 import dev.balsa.telemetry.RequestObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -63,8 +64,8 @@ public final class RemoteBalsa extends BalsaInstance {
   }
 
   @Override
-  public void observe(RequestObserver observer) {
-    backend.observers().add(observer);
+  public Subscription observe(RequestObserver observer) {
+    return backend.observers().add(observer);
   }
 
   @Override
@@ -79,6 +80,7 @@ public final class RemoteBalsa extends BalsaInstance {
       requests.awaitAsyncWrites();
     } finally {
       backend.close();
+      backend.observers().stop();
       terminated.complete(null);
     }
   }

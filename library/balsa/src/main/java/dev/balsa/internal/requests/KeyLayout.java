@@ -11,6 +11,9 @@ public final class KeyLayout {
    * A value named x uses the key "x", an entry of map m uses "m/" plus its key, and an element of
    * deque d uses "d:" plus a number. All other kinds start with "/KIND/". Separators in names are
    * percent-encoded, so two structures never share a key, even if they have the same name.
+   *
+   * In a namespace, the keys without a kind get the kind "/data/". Directly below the namespace, a
+   * map named "lock" would share its keys with the locks.
    */
 
   private static final int LENGTH_MAX = 1000;
@@ -86,7 +89,11 @@ public final class KeyLayout {
 
   /** Returns the place of a key in a namespace, or the key itself if the namespace is null. */
   public static Bytes inNamespace(@Nullable String namespace, Bytes key) {
-    return namespace == null ? key : concat(below("/namespace/", namespace), key);
+    if (namespace == null) {
+      return key;
+    }
+    String kind = key.utf8().startsWith("/") ? "" : "/data/";
+    return concat(Bytes.utf8("/namespace/" + escaped(namespace) + kind), key);
   }
 
   public static Bytes concat(Bytes prefix, Bytes rest) {

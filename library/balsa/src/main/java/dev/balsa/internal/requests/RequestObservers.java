@@ -6,6 +6,8 @@ import dev.balsa.core.Entry;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.CallbackList;
 import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.requests.KvException;
@@ -16,6 +18,7 @@ import dev.balsa.node.NanoClock;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.sessions.ClientSession;
+import dev.balsa.recipes.Subscription;
 import dev.balsa.telemetry.RequestObserver;
 import dev.balsa.telemetry.RequestObserver.Observation;
 import java.util.ArrayList;
@@ -41,7 +44,7 @@ public final class RequestObservers implements NodeObserver {
   private static final System.Logger LOG = AsyncLogger.of(RequestObservers.class);
 
   private final NanoClock clock;
-  private final List<RequestObserver> observers = new CopyOnWriteArrayList<>();
+  private final CallbackList<RequestObserver> observers;
   private final AtomicBoolean logged = new AtomicBoolean();
 
   /**
@@ -52,13 +55,19 @@ public final class RequestObservers implements NodeObserver {
   /** The commit times of entries that have not been applied yet, by commit index. */
   private final NavigableMap<Long, Long> commitNanos = new ConcurrentSkipListMap<>();
 
-  public RequestObservers(NanoClock clock) {
-    this.clock = clock;
+  public RequestObservers(ApplicationThreads threads) {
+    this.clock = threads;
+    this.observers = new CallbackList<>(threads);
   }
 
   /** Adds an observer for subsequent requests. */
-  public void add(RequestObserver observer) {
-    observers.add(Objects.requireNonNull(observer, "observer"));
+  public Subscription add(RequestObserver observer) {
+    return observers.add(Objects.requireNonNull(observer, "observer"));
+  }
+
+  /** Removes all observers, because the member or client has stopped. */
+  public void stop() {
+    observers.end(null);
   }
 
   /** Starts an observed read. */
@@ -130,7 +139,7 @@ public final class RequestObservers implements NodeObserver {
 
   @Override
   public void on(NodeEvent event) {
-    if (observers.isEmpty()) {
+    if (observers.isEmpty() && writes.isEmpty()) {
       return;
     }
     if (event instanceof NodeEvent.TurnEnded turn && !writes.isEmpty()) {
@@ -157,7 +166,9 @@ public final class RequestObservers implements NodeObserver {
 
   private List<Observation> begin(String operation) {
     List<Observation> observations = new ArrayList<>();
-    notifyEach(observers, observer -> observations.add(observer.begin(operation)));
+    notifyEach(
+        observers.all(),
+        each -> each.invoke(observer -> observations.add(observer.begin(operation))));
     return observations;
   }
 

@@ -1,11 +1,9 @@
 package dev.balsa.internal.threads;
 
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.recipes.Subscription;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -38,8 +36,8 @@ public final class LeaderCallbacks {
   private final String threadName;
   private final ApplicationThreads threads;
   private final ReentrantLock lock = new ReentrantLock();
-  private final List<LeaderListener> leaderListeners = new ArrayList<>();
-  private final List<LongConsumer> followerListeners = new ArrayList<>();
+  private final CallbackList<LeaderListener> leaderListeners;
+  private final CallbackList<LongConsumer> followerListeners;
   private final CompletableFuture<Object> ended = new CompletableFuture<>();
   private volatile @Nullable Thread thread;
 
@@ -58,12 +56,17 @@ public final class LeaderCallbacks {
   private boolean hasChange;
   private boolean closed;
 
+  /** The failure that the subscriptions report, or null. */
+  private volatile @Nullable Exception stopCause;
+
   /** The term whose onLeader callbacks are running, or 0. Guarded by the lock. */
   private long onLeaderTerm;
 
   public LeaderCallbacks(String threadName, ApplicationThreads threads) {
     this.threadName = threadName;
     this.threads = threads;
+    this.leaderListeners = new CallbackList<>(threads);
+    this.followerListeners = new CallbackList<>(threads);
   }
 
   public void start() {
@@ -107,7 +110,7 @@ public final class LeaderCallbacks {
   }
 
   public boolean hasFollowerListener() {
-    return !copy(followerListeners).isEmpty();
+    return !followerListeners.isEmpty();
   }
 
   public boolean isCallbackThread() {
@@ -130,32 +133,25 @@ public final class LeaderCallbacks {
   }
 
   /** Registers a callback for gaining leadership. It is also called if already the leader. */
-  public void onLeader(LongConsumer listener) {
+  public Subscription onLeader(LongConsumer listener) {
     Objects.requireNonNull(listener, "listener");
+    Subscription subscription = leaderListeners.add(new LeaderListener(listener));
     lock.lock();
     try {
-      leaderListeners.add(new LeaderListener(listener));
       signalChange();
     } finally {
       lock.unlock();
     }
+    return subscription;
   }
 
   /** Registers a callback for losing leadership. */
-  public void onFollower(LongConsumer listener) {
-    Objects.requireNonNull(listener, "listener");
-    lock.lock();
-    try {
-      followerListeners.add(listener);
-    } finally {
-      lock.unlock();
-    }
+  public Subscription onFollower(LongConsumer listener) {
+    return followerListeners.add(listener);
   }
 
-  /**
-   * Waits for leadership and returns the term, or empty if the timeout elapses or the member stops.
-   */
-  public OptionalLong await(Duration timeout) throws InterruptedException {
+  /** Waits for leadership. Returns false if the timeout elapses or the member stops. */
+  public boolean await(Duration timeout) throws InterruptedException {
     long timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
     long deadlineNanos = threads.nanos() + timeoutNanos;
     for (long left = timeoutNanos; ; left = deadlineNanos - threads.nanos()) {
@@ -163,10 +159,10 @@ public final class LeaderCallbacks {
       lock.lockInterruptibly();
       try {
         if (readyTerm != 0) {
-          return OptionalLong.of(readyTerm);
+          return true;
         }
         if (closed || left <= 0) {
-          return OptionalLong.empty();
+          return false;
         }
         next = changed;
       } finally {
@@ -176,15 +172,35 @@ public final class LeaderCallbacks {
     }
   }
 
-  /** Reports the loss of leadership, and waits up to the given time for the callbacks to return. */
-  public void close(long waitMillis) {
+  /**
+   * Reports the loss of leadership, and then ends the subscriptions. Never waits for a callback.
+   *
+   * @param cause the failure that the subscriptions report, or null; only the first call sets it
+   */
+  public void stop(@Nullable Exception cause) {
     lock.lock();
     try {
+      if (!closed) {
+        stopCause = cause;
+      }
       closed = true;
       leads(0);
     } finally {
       lock.unlock();
     }
+    if (thread == null) {
+      endSubscriptions();
+    }
+  }
+
+  private void endSubscriptions() {
+    leaderListeners.end(stopCause);
+    followerListeners.end(stopCause);
+  }
+
+  /** Calls {@link #stop}, and waits up to the given time for the callbacks to return. */
+  public void close(long waitMillis) {
+    stop(null);
     Thread callbacks = thread;
     if (callbacks == null || callbacks.equals(Thread.currentThread())) {
       return;
@@ -228,6 +244,7 @@ public final class LeaderCallbacks {
     try {
       dispatchLoop();
     } finally {
+      endSubscriptions();
       ended.complete(this);
     }
   }
@@ -238,7 +255,9 @@ public final class LeaderCallbacks {
       if (announcedTerm != 0 && announcedTerm != ready) {
         long over = announcedTerm;
         announcedTerm = 0;
-        copy(followerListeners).forEach(listener -> invoke(listener, over));
+        for (Callback<LongConsumer> callback : followerListeners.all()) {
+          callback.invoke(listener -> invoke(listener, over));
+        }
         followerNotified.complete(this);
       }
       if (ready != 0) {
@@ -247,12 +266,14 @@ public final class LeaderCallbacks {
         }
         announcedTerm = ready;
         setOnLeaderTerm(ready);
-        for (LeaderListener listener : copy(leaderListeners)) {
-          // The term may have ended while the previous listener was running.
-          if (listener.notifiedTerm != ready && readyTerm == ready) {
-            listener.notifiedTerm = ready;
-            invoke(listener.listener, ready);
-          }
+        for (Callback<LeaderListener> callback : leaderListeners.all()) {
+          callback.invoke(listener -> {
+            // The term may have ended while the previous listener was running.
+            if (listener.notifiedTerm != ready && readyTerm == ready) {
+              listener.notifiedTerm = ready;
+              invoke(listener.listener, ready);
+            }
+          });
         }
         setOnLeaderTerm(0);
       }
@@ -281,15 +302,6 @@ public final class LeaderCallbacks {
       } catch (InterruptedException meantForCallback) {
         // A callback has left its interrupt status set.
       }
-    }
-  }
-
-  private <L> List<L> copy(List<L> listeners) {
-    lock.lock();
-    try {
-      return List.copyOf(listeners);
-    } finally {
-      lock.unlock();
     }
   }
 

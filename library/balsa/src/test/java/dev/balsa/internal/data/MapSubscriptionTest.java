@@ -12,6 +12,8 @@ import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.recipes.MapChange;
 import dev.balsa.recipes.Subscription;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -19,15 +21,16 @@ class MapSubscriptionTest {
   @Test
   void permanentFailureReachesTheApplication() {
     var denied = new RejectedException(RejectedException.Reason.PERMISSION_DENIED, "denied");
-    try (Subscription subscription = subscribe()) {
-      ((WatchListener) subscription).onFailure(denied);
+    List<WatchListener> listeners = new ArrayList<>();
+    try (Subscription subscription = subscribe(listeners)) {
+      listeners.getFirst().onFailure(denied);
 
       assertThatThrownBy(() -> subscription.terminated().get(30, TimeUnit.SECONDS))
           .hasCause(denied);
     }
   }
 
-  private static Subscription subscribe() {
+  private static Subscription subscribe(List<WatchListener> listeners) {
     Watch idle =
         new Watch() {
           @Override
@@ -41,8 +44,13 @@ class MapSubscriptionTest {
             Proxy.newProxyInstance(
                 Backend.class.getClassLoader(),
                 new Class<?>[] {Backend.class},
-                (proxy, method, arguments) ->
-                    method.getName().equals("watch") ? idle : RealThreads.INSTANCE);
+                (proxy, method, arguments) -> {
+                  if (!method.getName().equals("watch")) {
+                    return RealThreads.INSTANCE;
+                  }
+                  listeners.add((WatchListener) arguments[2]);
+                  return idle;
+                });
     return MapSubscription.<String, String>start(
         backend,
         DeleteRangeRequest.prefix(Bytes.utf8("/map/m/")).keys(),

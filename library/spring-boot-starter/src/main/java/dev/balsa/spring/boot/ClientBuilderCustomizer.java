@@ -10,6 +10,8 @@ import dev.balsa.ClientBuilder;
  * var context = javax.net.ssl.SSLContext.getDefault();
  * ClientBuilderCustomizer customizer = builder -> builder.sslContext(context);
  * }
+ *
+ * <p>Applications may implement this interface.
  */
 @FunctionalInterface
 public interface ClientBuilderCustomizer {

@@ -10,6 +10,8 @@ import dev.balsa.MemberBuilder;
  * MemberBuilderCustomizer customizer =
  *     builder -> builder.electionTimeout(Duration.ofSeconds(2));
  * }
+ *
+ * <p>Applications may implement this interface.
  */
 @FunctionalInterface
 public interface MemberBuilderCustomizer {

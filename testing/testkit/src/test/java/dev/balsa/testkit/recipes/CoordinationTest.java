@@ -3,6 +3,7 @@ package dev.balsa.testkit.recipes;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,15 +33,15 @@ class CoordinationTest {
       calls.add("ann follows");
     });
     ann.onLeader(hold -> calls.add("ann leads"));
-    long first = ann.waitUntilLeader(ofSeconds(9)).orElseThrow().token();
+    long first = requireNonNull(ann.waitUntilLeader(ofSeconds(9))).token();
     LeaderElection bob = cluster.member(2).election("e").campaign();
     bob.onFollower(token -> calls.add("bob follows"));
     bob.onLeader(hold -> calls.add("bob leads"));
-    assertThat(bob.waitUntilLeader(ofSeconds(1))).isEmpty();
+    assertThat(bob.waitUntilLeader(ofSeconds(1))).isNull();
     assertThat(bob.leader()).contains("ann");
     ann.resign();
     assertThat(ann.isLeader()).isFalse();
-    assertThat(bob.waitUntilLeader(ofSeconds(1)).orElseThrow().token()).isGreaterThan(first);
+    assertThat(requireNonNull(bob.waitUntilLeader(ofSeconds(1))).token()).isGreaterThan(first);
     assertThat(ann.leader()).contains(cluster.member(2).self().address());
     cluster.member(2).close();
     cluster.advance(ofSeconds(3));

@@ -66,9 +66,9 @@ class DataPageTest {
     changes.close();
     assertThat(index).containsOnlyKeys("eu/4711");
 
-    balsa.transaction(tx -> {
+    balsa.runInTransaction(tx -> {
       jobs.within(tx).addLast("refund eu/4711");
-      return orders.within(tx).remove("eu/4711");
+      orders.within(tx).remove("eu/4711");
     });
     assertThat(view).isEmpty();
   }

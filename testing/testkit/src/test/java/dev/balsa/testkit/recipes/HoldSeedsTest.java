@@ -160,7 +160,7 @@ class HoldSeedsTest {
               isInCallback.set(false);
             }
           });
-          for (int i = 0; i < 2 && election.waitUntilLeader(ofSeconds(4)).isPresent(); i++) {
+          for (int i = 0; i < 2 && election.waitUntilLeader(ofSeconds(4)) != null; i++) {
             program.work();
             election.resign();
           }

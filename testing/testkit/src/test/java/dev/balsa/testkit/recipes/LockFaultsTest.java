@@ -93,7 +93,8 @@ class LockFaultsTest {
   void pausedHolderDetectsLossAndLateWriteIsRejected(TestCluster cluster) throws Exception {
     BalsaMember holder = cluster.member(1);
     AtomicInteger losses = new AtomicInteger();
-    Hold first = holder.lock("l").acquire().onLost(losses::incrementAndGet);
+    Hold first = holder.lock("l").acquire();
+    first.onLost(losses::incrementAndGet);
     CompletableFuture<Hold> next = waiter(cluster, 2);
     assertThatThrownBy(() ->
             holder.transaction(tx -> {
@@ -123,7 +124,8 @@ class LockFaultsTest {
     int holder = follower(cluster);
     BalsaMember other = cluster.member(cluster.leader());
     AtomicInteger losses = new AtomicInteger();
-    Hold first = cluster.member(holder).lock("l").acquire().onLost(losses::incrementAndGet);
+    Hold first = cluster.member(holder).lock("l").acquire();
+    first.onLost(losses::incrementAndGet);
     CompletableFuture<Hold> next = other.async(other.lock("l")::acquire);
     cluster.isolate(holder);
     var call = cluster.member(holder).counter("c").addAndGetAsync(1);
@@ -236,7 +238,8 @@ class LockFaultsTest {
   @Test
   void deletingKeyLosesHold(TestCluster cluster) throws Exception {
     AtomicInteger losses = new AtomicInteger();
-    Hold hold = cluster.member(1).lock("l").acquire().onLost(losses::incrementAndGet);
+    Hold hold = cluster.member(1).lock("l").acquire();
+    hold.onLost(losses::incrementAndGet);
     write(cluster, DeleteRangeRequest.prefix(Bytes.utf8("/lock/l/")));
     assertThat(losses).hasValue(1);
     assertThatThrownBy(hold::close).hasMessageContaining("its key was deleted");
@@ -263,7 +266,7 @@ class LockFaultsTest {
       for (int i = 0; i < 20; i++) {
         assertThat(queue.take()).isEqualTo(i);
       }
-      assertThat(election.waitUntilLeader(ofSeconds(5))).isPresent();
+      assertThat(election.waitUntilLeader(ofSeconds(5))).isNotNull();
     }
   }
 }

@@ -52,7 +52,8 @@ class LocksTest {
   @Test
   void secondCloseDoesNotAffectNextHold(TestCluster cluster) throws Exception {
     AtomicInteger losses = new AtomicInteger();
-    Hold first = cluster.member(1).lock("l").acquire().onLost(losses::incrementAndGet);
+    Hold first = cluster.member(1).lock("l").acquire();
+    first.onLost(losses::incrementAndGet);
     first.close();
     Hold second = cluster.member(1).lock("l").acquire();
     first.close();

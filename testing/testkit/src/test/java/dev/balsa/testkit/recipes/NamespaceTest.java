@@ -31,7 +31,7 @@ class NamespaceTest {
     assertThat(balsa.lock(name).tryLock()).isTrue();
     assertThat(balsa.readWriteLock(name).writeLock().tryLock()).isTrue();
     assertThat(balsa.semaphore(name, 1).tryAcquire(1, ofSeconds(1))).isNotNull();
-    assertThat(balsa.election(name).campaign().waitUntilLeader(ofSeconds(5))).isPresent();
+    assertThat(balsa.election(name).campaign().waitUntilLeader(ofSeconds(5))).isNotNull();
     assertThat(balsa.latch(name, 2).countDown()).isOne();
     assertThat(balsa.barrier(name, 1).await()).isOne();
   }

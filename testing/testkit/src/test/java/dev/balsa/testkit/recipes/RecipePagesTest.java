@@ -74,9 +74,9 @@ class RecipePagesTest {
     // README.md
     try (Hold hold = balsa.lock("report").acquire()) {
       export(hold.token()); // the receiver must reject tokens below the greatest that it has seen
-      balsa.transaction(tx -> {
+      balsa.runInTransaction(tx -> {
         tx.require(hold); // the write happens only if the hold exists when it is applied
-        return balsa.counter("reports").within(tx).addAndGet(1);
+        balsa.counter("reports").within(tx).add(1);
       });
     }
     // end

@@ -121,7 +121,7 @@ class ShutdownTest {
 
   @Test
   void leaderWithoutOnFollowerKeepsKeyUntilLeaseExpires() throws Exception {
-    assertThat(closing.election("e").campaign().waitUntilLeader(ofSeconds(1))).isPresent();
+    assertThat(closing.election("e").campaign().waitUntilLeader(ofSeconds(1))).isNotNull();
     CompletableFuture<Long> next = successor();
     assertThat(closeInBackground()).succeedsWithin(ofSeconds(1));
     assertExpires(next);
@@ -139,7 +139,7 @@ class ShutdownTest {
     LeaderElection election = closing.election("e").campaign();
     var stopped = other.async(() -> other.latch("stopped", 1).await(ofSeconds(60)));
     election.onFollower(token -> stopped.join());
-    assertThat(election.waitUntilLeader(ofSeconds(1))).isPresent();
+    assertThat(election.waitUntilLeader(ofSeconds(1))).isNotNull();
     CompletableFuture<Long> next = successor();
     Runnable leave =
         switch (exit) {
@@ -158,7 +158,8 @@ class ShutdownTest {
   private CompletableFuture<Long> successor() {
     LeaderElection candidate = other.election("e").campaign();
     cluster.advance(ofMillis(100));
-    return other.async(() -> candidate.waitUntilLeader(ofSeconds(60)).orElseThrow().token());
+    return other.async(
+        () -> Objects.requireNonNull(candidate.waitUntilLeader(ofSeconds(60))).token());
   }
 
   private void assertExpires(CompletableFuture<?> next) {
