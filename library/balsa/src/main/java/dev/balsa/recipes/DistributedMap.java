@@ -84,9 +84,9 @@ public interface DistributedMap<K, V> {
    * group membership. An existing entry without a time to live is replaced.
    *
    * <p>When this method returns, the entry exists, unless the key has another owner, the thread is
-   * interrupted, or the cluster has not responded within the request timeout. The entry then
-   * appears later; see {@link Registration#hold}. The registrations of an instance in one map share
-   * one watch on the whole map, and none has a thread of its own.
+   * interrupted, or the cluster is not responding. It waits at most the request timeout. The entry
+   * then appears later; see {@link Registration#hold}. The registrations of an instance in one map
+   * share one watch on the whole map, and none has a thread of its own.
    *
    * @param key the key
    * @param value the value

@@ -56,7 +56,14 @@ class ClientPortTest extends ContractSuite {
   void userNeedsOnlyPermissionsOnItsOwnKeys() throws Exception {
     InetSocketAddress port = openPort(startMembers(1).getFirst());
     enableAuthentication(
-        port, "/lease/", "/counter/a", "/queue/a/", "/taken/a/", "/lock/a/", "/machine/Ledger");
+        port,
+        "/lease/",
+        "/counter/a",
+        "/queue/a/",
+        "/taken/a/",
+        "/lock/a/",
+        "/map/a/",
+        "/machine/Ledger");
     try (Balsa ann = client(List.of(port)).credentials("ann", PASSWORD).connect()) {
       assertThat(ann.counter("a").addAndGet(1)).isEqualTo(1);
       assertRejected(Reason.PERMISSION_DENIED, () -> ann.counter("b").add(1));
@@ -65,6 +72,10 @@ class ClientPortTest extends ContractSuite {
       assertRejected(Reason.PERMISSION_DENIED, () -> ann.queue("b", Long.class).take());
       assertRejected(
           Reason.PERMISSION_DENIED, () -> ann.machine("Other", Long.class, Long.class).apply(1L));
+      assertRejected(Reason.PERMISSION_DENIED, () -> ann.map("b", Long.class).register("k", 1L));
+      assertThat(Await.failure(ann.map("b", Long.class).follow(_ -> {}).terminated()))
+          .hasMessageContaining("permission denied");
+      assertThat(ann.map("a", Long.class).register("k", 1L).hold()).isNotNull();
       assertThat(ann.machine("Ledger", Long.class, Long.class).apply(2L)).isEqualTo(2);
       ann.queue("a", Long.class).put(3L);
       try (var _ = ann.lock("a").acquire();

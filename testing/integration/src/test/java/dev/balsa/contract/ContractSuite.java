@@ -68,6 +68,7 @@ abstract class ContractSuite
         LargeDataContract,
         BusyNeighborContract,
         LockContract,
+        StateContract,
         CallContract,
         CallbackContract {
   static final TestConfiguration CONFIGURATION = TestConfiguration.CURRENT;

@@ -258,7 +258,8 @@ public final class RecipeRun implements AutoCloseable {
     return program;
   }
 
-  private void eventually(String property, BooleanSupplier holds) {
+  /** Lets time pass until a property holds, and fails the run if that takes a minute. */
+  public void eventually(String property, BooleanSupplier holds) {
     for (int seconds = 0; !holds.getAsBoolean(); seconds++) {
       check(seconds < 60, property);
       pass(1000);

@@ -55,6 +55,14 @@ public interface Backend extends AutoCloseable {
    */
   Watch watch(KeyRange keys, long afterRevision, WatchListener listener);
 
+  /**
+   * Returns how often this backend has noticed that its cluster was restored from a backup. Only a
+   * client can outlive a restore.
+   */
+  default int restores() {
+    return 0;
+  }
+
   /** Returns the store of an embedded member, or null for a client, which has to copy keys. */
   default @Nullable Replica replica() {
     return null;

@@ -31,6 +31,7 @@ final class GrantedLease {
   private final Requests requests;
   private final ApplicationThreads threads;
   private final long id;
+  private final int restores;
   private final AtomicLong names = new AtomicLong();
   private final Signal lost = new Signal();
   private final Set<LeasedKey> keys = new LinkedHashSet<>();
@@ -50,6 +51,7 @@ final class GrantedLease {
     this.requests = requests;
     this.threads = requests.threads();
     this.id = id;
+    this.restores = requests.backend().restores();
     this.acknowledged = grant;
   }
 
@@ -66,6 +68,9 @@ final class GrantedLease {
   boolean isValid() {
     if (lossReason == null && !acknowledged.covers(threads.wallMillis(), threads.nanos())) {
       lose("this process could not renew its lease in time");
+    } else if (lossReason == null && restores != requests.backend().restores()) {
+      // The backup may have keys that were deleted since, which this lease would keep forever.
+      lose("the cluster was restored from a backup");
     }
     return lossReason == null;
   }

@@ -64,6 +64,12 @@ final class RegisteredKey {
     }
   }
 
+  /** Returns whether the key may exist with a lease that this instance still renews. */
+  boolean mayExist() {
+    GrantedLease lease = usedLease;
+    return lease != null && lease.lossReason() == null;
+  }
+
   /** Returns whether a change that the watch has reported may call for a write. */
   boolean needsWriteAfter(@Nullable KeyValue pair) {
     KeyRegistration<?> owner = owner();

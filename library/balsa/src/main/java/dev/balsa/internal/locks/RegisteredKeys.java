@@ -43,7 +43,7 @@ public final class RegisteredKeys extends KeyMirror {
   private boolean isWriting;
   private boolean hasLoaded;
 
-  /** Whether the cluster failed to answer the last batch, so that callers do not wait for it. */
+  /** Whether the cluster failed to answer the last batch, so that new keys do not wait for it. */
   private boolean isUnavailable;
 
   private RegisteredKeys(RecipeContext context, Bytes prefix) {
@@ -91,7 +91,7 @@ public final class RegisteredKeys extends KeyMirror {
   synchronized CompletableFuture<Boolean> schedule(RegisteredKey key) {
     if (key.equals(keys.get(key.key))) {
       pending.add(key);
-      if (key.settled.isDone() && !isUnavailable) {
+      if (key.settled.isDone() && (!isUnavailable || key.mayExist())) {
         key.settled = new CompletableFuture<>();
       }
       if (!isWriting) {

@@ -311,6 +311,11 @@ public final class RemoteBackend implements Backend {
   }
 
   @Override
+  public int restores() {
+    return watches.restores();
+  }
+
+  @Override
   public CompletableFuture<Boolean> hasExtendedTransactions() {
     return submitWrite(
         0,

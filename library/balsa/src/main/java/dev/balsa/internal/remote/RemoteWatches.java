@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ final class RemoteWatches {
   /** A revision that the cluster is known to have reached. */
   private long reachedRevision;
 
+  private final AtomicInteger restores = new AtomicInteger();
   private boolean isVerifying;
   private boolean isClosed;
 
@@ -64,8 +66,14 @@ final class RemoteWatches {
     return watch;
   }
 
+  /** Returns how often the history has been replaced. Thread-safe. */
+  int restores() {
+    return restores.get();
+  }
+
   /** Restarts all watches at the current revision, because the history has been replaced. */
   private void restored() {
+    restores.incrementAndGet();
     reachedRevision = 0;
     watches.forEach(watch -> watch.hasGap = true);
     reopen();

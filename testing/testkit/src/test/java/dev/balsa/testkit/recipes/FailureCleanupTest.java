@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Balsa;
+import dev.balsa.codec.Codec;
 import dev.balsa.exception.LockLostException;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.backend.WatchListener;
+import dev.balsa.internal.data.MapRecipe;
 import dev.balsa.internal.locks.LockRecipe;
 import dev.balsa.internal.locks.RecipeContext;
 import dev.balsa.internal.locks.SharedLease;
@@ -17,19 +19,25 @@ import dev.balsa.internal.remote.RemoteBalsa;
 import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.recipes.DistributedLock;
+import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedReadWriteLock;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
+import dev.balsa.recipes.Registration;
+import dev.balsa.recipes.Subscription;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a failure of the cluster or of the application leaves behind ends without intervention. */
 @BalsaTest(members = 1)
@@ -135,6 +143,10 @@ class FailureCleanupTest {
 
   /** Returns the lock "l" on a backend that exposes its watches and can deny writes. */
   private DistributedLock lockWithFaults() {
+    return new LockRecipe(plantedContext(), KeyLayout.lock("l"), LockRecipe.Mode.EXCLUSIVE);
+  }
+
+  private RecipeContext plantedContext() {
     Backend real = ((RemoteBalsa) client).backend();
     Object backend =
         Proxy.newProxyInstance(
@@ -149,8 +161,47 @@ class FailureCleanupTest {
                   : method.invoke(real, arguments);
             });
     Requests requests = new Requests((Backend) backend);
-    var context = new RecipeContext(requests, new SharedLease(requests, null, 10), "client");
-    return new LockRecipe(context, KeyLayout.lock("l"), LockRecipe.Mode.EXCLUSIVE);
+    return new RecipeContext(requests, new SharedLease(requests, null, 10), "client");
+  }
+
+  private DistributedMap<String, String> plantedMap() {
+    return new MapRecipe<>(plantedContext(), KeyLayout.map("m"), Codec.utf8(), Codec.utf8());
+  }
+
+  private Map<String, String> entries() {
+    return other.map("m", Codec.utf8(), Codec.utf8()).all();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deniedRegistrationIsReportedAndRemovedOnceThatIsPermitted(boolean isWatchDenied) {
+    DistributedMap<String, String> map = plantedMap();
+    Registration<String> registration = map.register("k", "1");
+    AtomicInteger losses = new AtomicInteger();
+    registration.hold().onLost(losses::incrementAndGet);
+    areWritesDenied = true;
+    if (isWatchDenied) {
+      watches.getFirst().onFailure(denied);
+    }
+    assertThatThrownBy(() -> registration.set("2")).hasMessageContaining("planted");
+    assertThatThrownBy(() -> map.register("k", "3")).hasMessageContaining("planted");
+    assertThatThrownBy(registration.terminated()::join).hasMessageContaining("planted");
+    cluster.advance(ofMinutes(1));
+    assertThat(losses).hasValue(1);
+    assertThat(entries()).isEqualTo(Map.of("k", "1"));
+
+    areWritesDenied = false;
+    cluster.advance(ofSeconds(2));
+    assertThat(entries()).isEmpty();
+    assertThat(map.register("k", "4").hold()).isNotNull();
+  }
+
+  @Test
+  void deniedFollowerIsReported() {
+    Subscription subscription = plantedMap().follow(state -> {});
+    cluster.advance(ofSeconds(1));
+    watches.getFirst().onFailure(denied);
+    assertThatThrownBy(subscription.terminated()::join).hasMessageContaining("planted");
   }
 
   @Test

@@ -3,9 +3,11 @@ package dev.balsa.testkit.recipes;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Balsa;
 import dev.balsa.codec.Codec;
+import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.remote.RemoteBalsa;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.Subscription;
@@ -134,6 +136,24 @@ class FollowTest {
     settle();
     assertThat(states.getLast()).isEqualTo(Map.of("a", 3, "b", 2));
     assertThat(values).containsExactly(Optional.of(1), Optional.empty());
+  }
+
+  @Test
+  void endsWhenMapIsTooLarge() {
+    DistributedMap<String, byte[]> large = cluster.member(1).map("l", Codec.utf8(), Codec.bytes());
+    Subscription early = large.follow(state -> {});
+    for (int i = 0; i < 33; i++) {
+      large.put("k" + i, new byte[1 << 20]);
+    }
+    Subscription late = client.map("l", Codec.utf8(), Codec.bytes()).follow(state -> {});
+    for (Subscription subscription : List.of(early, late)) {
+      assertThatThrownBy(subscription.terminated()::join)
+          .cause()
+          .isInstanceOfSatisfying(
+              RejectedException.class,
+              e -> assertThat(e.reason()).isEqualTo(RejectedException.Reason.TOO_LARGE));
+    }
+    assertThat(client.map("l", String.class).register("small", "v").hold()).isNotNull();
   }
 
   private Subscription followSlowly(Duration time) {

@@ -8,10 +8,16 @@ import dev.balsa.Balsa;
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.recipes.Subscription;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Tests of namespaces, and of the recipes with etcd's names, which ignore them. */
@@ -21,6 +27,10 @@ class NamespaceTest {
     assertThat(balsa.value(name, Long.class).get()).isNull();
     balsa.value(name, Long.class).set(1L);
     assertThat(balsa.map(name, Long.class).putIfAbsent("k", 1L, Duration.ofMinutes(10))).isNull();
+    assertThat(balsa.map(name, Long.class).register("r", 2L).hold()).isNotNull();
+    assertThat(first(balsa, balsa.map(name, Long.class)::follow))
+        .isEqualTo(Map.of("k", 1L, "r", 2L));
+    assertThat(first(balsa, balsa.value(name, Long.class)::follow)).isEqualTo(Optional.of(1L));
     assertThat(balsa.set(name, Long.class).add(1L)).isTrue();
     balsa.deque(name, Long.class).addLast(1L);
     assertThat(balsa.deque(name, Long.class).size()).isOne();
@@ -32,8 +42,16 @@ class NamespaceTest {
     assertThat(balsa.readWriteLock(name).writeLock().tryLock()).isTrue();
     assertThat(balsa.semaphore(name, 1).tryAcquire(1, ofSeconds(1))).isNotNull();
     assertThat(balsa.election(name).campaign().waitUntilLeader(ofSeconds(5))).isNotNull();
+    assertThat(balsa.election(name).candidates()).hasSize(1);
     assertThat(balsa.latch(name, 2).countDown()).isOne();
     assertThat(balsa.barrier(name, 1).await()).isOne();
+  }
+
+  private static <S> S first(Balsa balsa, Function<Consumer<S>, Subscription> follow) {
+    // Waiting for a future that Balsa has created lets the simulated time pass.
+    CompletableFuture<S> state = balsa.async(() -> true).newIncompleteFuture();
+    follow.apply(state::complete);
+    return state.join();
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.balsa.Balsa;
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.data.DequeRecipe;
+import dev.balsa.internal.data.MapRecipe;
 import dev.balsa.internal.locks.BarrierRecipe;
 import dev.balsa.internal.locks.ElectionRecipe;
 import dev.balsa.internal.locks.LatchRecipe;
@@ -19,12 +20,14 @@ import dev.balsa.internal.locks.SharedLease;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.queue.QueueRecipe;
 import dev.balsa.internal.remote.RemoteBalsa;
+import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
+import dev.balsa.recipes.Registration;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.BalsaTest;
@@ -38,6 +41,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +84,29 @@ class WaitersTest {
       lock(context).acquire().close();
     }
     work.clear();
+  }
+
+  @Test
+  void registeredEntriesShareOneWatchAndIdleWithoutWork() {
+    Instance instance = instances.getFirst();
+    var map = new MapRecipe<>(instance.context, KeyLayout.map("m"), Codec.utf8(), Codec.utf8());
+    List<Registration<String>> all =
+        IntStream.range(0, 300).mapToObj(i -> map.register("k" + i, "v")).toList();
+    cluster.advance(ofSeconds(5));
+    assertThat(work).containsEntry(Work.WATCHES, 1L).containsEntry(Work.REQUESTS, 301L);
+
+    instance.meter.dropEvents();
+    map.clear();
+    cluster.advance(ofSeconds(1));
+    instance.meter.reportGap();
+    cluster.advance(ofSeconds(5));
+    assertThat(map.size()).isEqualTo(300);
+
+    work.clear();
+    cluster.advance(ofSeconds(30));
+    assertThat(work).doesNotContainKey(Work.REQUESTS);
+    all.forEach(Registration::close);
+    assertThat(instance.meter.openWatches).isZero();
   }
 
   private static DistributedLock lock(RecipeContext context) {
