@@ -18,6 +18,7 @@ import dev.balsa.internal.locks.ElectionRecipe;
 import dev.balsa.internal.locks.LatchRecipe;
 import dev.balsa.internal.locks.LockRecipe;
 import dev.balsa.internal.locks.QueueConsumer;
+import dev.balsa.internal.locks.QueueKeys;
 import dev.balsa.internal.locks.ReadWriteLockRecipe;
 import dev.balsa.internal.locks.RecipeContext;
 import dev.balsa.internal.locks.SemaphoreRecipe;
@@ -181,10 +182,8 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public <T> DistributedQueue<T> queue(String name, Codec<T> codec) {
-    var consumer =
-        new QueueConsumer(recipes, key(KeyLayout.queue(name)), key(KeyLayout.taken(name)));
-    return new QueueRecipe<>(
-        new DequeRecipe<>(requests, key(KeyLayout.queue(name)), codec), codec, consumer);
+    var keys = new QueueKeys(key(KeyLayout.queue(name)));
+    return new QueueRecipe<>(requests, new QueueConsumer(recipes, keys), codec);
   }
 
   @Override

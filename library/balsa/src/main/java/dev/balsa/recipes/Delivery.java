@@ -6,9 +6,9 @@ import dev.balsa.exception.RequestFailedException;
 import java.time.Duration;
 
 /**
- * Holds an element of a {@link DistributedQueue} while it is processed. If the delivery is closed
- * or lost before it is {@linkplain #done done}, the element becomes available again at its old
- * position. Deliveries are thread-safe.
+ * Holds an element of a {@link DistributedQueue} while it is processed. If the delivery is lost
+ * before it is {@linkplain #done done}, the element becomes available again at its old position. If
+ * it is {@linkplain #close closed}, the element returns after a delay. Deliveries are thread-safe.
  *
  * @param <T> the type of the element
  */
@@ -38,15 +38,26 @@ public interface Delivery<T> extends Hold {
   void done();
 
   /**
-   * Ends this delivery and hides the element from all consumers for a time. The element keeps its
-   * position, and later elements are delivered meanwhile. The delay outlasts this process.
+   * Ends this delivery and hides the element from all consumers for a time, after which it joins
+   * the tail. The delay outlasts this process.
    *
-   * @param delay the minimum delay, which is normally exceeded by up to 2 seconds plus 1%; zero is
-   *     the same as {@link #close}
-   * @throws IllegalArgumentException if the delay is negative or longer than 100 years
+   * @param delay the minimum delay, which is normally exceeded by up to 2 seconds plus 1%; with
+   *     zero or less, the element is available at once, at its old position
+   * @throws IllegalArgumentException if the delay is longer than 100 years
    * @throws LockLostException if the delivery has ended
    * @throws RequestFailedException if a request fails; the delivery ends, and the element may be
    *     delivered again without a delay
    */
   void redeliverAfter(Duration delay);
+
+  /**
+   * Treats a delivery that has not ended as a failed attempt, and {@linkplain #redeliverAfter
+   * delays} its element so that other elements are delivered meanwhile. The delay is 1 second after
+   * the first attempt, and doubles with each further one up to 64 seconds. If the delay cannot be
+   * stored, for example because the store is full, the element is released without one.
+   *
+   * @throws LockLostException if the delivery was lost, so another consumer may have received it
+   */
+  @Override
+  void close();
 }

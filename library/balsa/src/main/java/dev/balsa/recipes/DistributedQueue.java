@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * orders.put("4711");
  * try (Delivery<String> order = orders.receive()) {
  *   System.out.println("shipping " + order.value());
- *   order.done(); // without this call, the order is delivered again
+ *   order.done(); // without this call, the order is delivered again later
  * }
  * }
  *
@@ -32,6 +32,18 @@ public interface DistributedQueue<T> {
    * @param element the element
    */
   void put(T element);
+
+  /**
+   * Adds an element that joins the tail after a delay. No process has to run meanwhile, and the
+   * number of delayed elements does not affect the cost of consuming others. Elements that are due
+   * within a few seconds of each other may join in either order.
+   *
+   * @param element the element
+   * @param delay the minimum delay, which is normally exceeded by up to 2 seconds plus 1%; zero or
+   *     less means none
+   * @throws IllegalArgumentException if the delay is longer than 100 years
+   */
+  void put(T element, Duration delay);
 
   /**
    * Removes the first available element, waiting as long as necessary. Delivery is at most once:
@@ -92,7 +104,7 @@ public interface DistributedQueue<T> {
    * Returns this queue as part of a transaction.
    *
    * @param transaction the running transaction
-   * @return a queue whose methods other than {@link #put} and {@link #size} throw {@link
+   * @return a queue whose methods other than {@code put} and {@link #size} throw {@link
    *     IllegalStateException}
    */
   DistributedQueue<T> within(Transaction transaction);

@@ -55,8 +55,7 @@ class ClientPortTest extends ContractSuite {
   @Test
   void userNeedsOnlyPermissionsOnItsOwnKeys() throws Exception {
     InetSocketAddress port = openPort(startMembers(1).getFirst());
-    enableAuthentication(
-        port, "/lease/", "/counter/a", "/queue/a/", "/taken/a/", "/lock/a/", "/machine/Ledger");
+    enableAuthentication(port, "/lease/", "/counter/a", "/queue/a/", "/lock/a/", "/machine/Ledger");
     try (Balsa ann = client(List.of(port)).credentials("ann", PASSWORD).connect()) {
       assertThat(ann.counter("a").addAndGet(1)).isEqualTo(1);
       assertRejected(Reason.PERMISSION_DENIED, () -> ann.counter("b").add(1));

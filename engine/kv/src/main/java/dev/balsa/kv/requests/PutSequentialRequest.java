@@ -37,9 +37,13 @@ public record PutSequentialRequest(Bytes prefix, Bytes value, boolean descending
 
   /** Returns the read of the existing key that the new one will be next to. */
   public RangeRequest neighbor() {
-    KeyRange keys = numbered(prefix);
+    return neighborFrom(numbered(prefix).from());
+  }
+
+  /** Like {@link #neighbor}, but ignores the keys below a given one. */
+  public RangeRequest neighborFrom(Bytes first) {
     // etcd loads the whole range to sort it, unless the order is left unspecified.
-    return RangeRequest.range(keys.from(), Objects.requireNonNull(keys.to()))
+    return RangeRequest.range(first, Objects.requireNonNull(numbered(prefix).to()))
         .sorted(SortTarget.KEY, descending ? SortOrder.NONE : SortOrder.DESCEND)
         .withLimit(1)
         .withoutValues();

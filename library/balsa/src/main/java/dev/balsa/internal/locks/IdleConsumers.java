@@ -1,6 +1,5 @@
 package dev.balsa.internal.locks;
 
-import dev.balsa.core.Bytes;
 import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.Watch;
@@ -71,19 +70,17 @@ final class IdleConsumers {
   }
 
   /** Starts the watches unless they are running. Only the first consumer may call this. */
-  void watch(Backend backend, Bytes elements, Bytes markers, long afterRevision) {
+  void watch(Backend backend, QueueKeys keys, long afterRevision) {
     if (watches.isEmpty()) {
       revision = afterRevision;
       watches =
           List.of(
               backend.watch(
-                  RangeRequest.prefix(elements).keys(),
+                  RangeRequest.prefix(keys.ready()).keys(),
                   afterRevision,
                   new Listener(IdleConsumers::isCreation)),
               backend.watch(
-                  RangeRequest.prefix(markers).keys(),
-                  afterRevision,
-                  new Listener(change -> change.after() == null)));
+                  keys.obstacles(), afterRevision, new Listener(change -> change.after() == null)));
     }
   }
 

@@ -230,7 +230,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   }
 
   @Override
-  public final void close() {
+  public void close() {
     // A later failure would leave a key that is neither held nor deleted.
     NonBlocking.check();
     if (!release()) {

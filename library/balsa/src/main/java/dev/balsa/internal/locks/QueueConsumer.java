@@ -23,13 +23,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Consumes elements from a queue.
- *
- * @param prefix the key prefix of the elements
- * @param takenPrefix the key prefix of the markers for delivered elements
- */
-public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPrefix) {
+/** Consumes elements from a queue. */
+public record QueueConsumer(RecipeContext context, QueueKeys keys) {
   /** Requests one element, and returns null if none is available. */
   @FunctionalInterface
   private interface Attempt<R> {
@@ -61,14 +56,19 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
     return removal().marker(element);
   }
 
+  /** Returns the elements that are not available yet. */
+  public DelayedElements delayed() {
+    return new DelayedElements(context, keys);
+  }
+
   private TakeRequest removal() {
-    return new TakeRequest(prefix, takenPrefix, 0, Bytes.EMPTY);
+    return new TakeRequest(keys.ready(), keys.taken(), 0, Bytes.EMPTY);
   }
 
   private <T> @Nullable Delivery<T> mark(Codec<T> codec) throws InterruptedException {
-    GrantedLease lease = Failures.naming(prefix, context.lease()::get);
+    GrantedLease lease = Failures.naming(keys.prefix(), context.lease()::get);
     TakeRequest take =
-        new TakeRequest(prefix, takenPrefix, lease.id(), Bytes.utf8(lease.nextName()));
+        new TakeRequest(keys.ready(), keys.taken(), lease.id(), Bytes.utf8(lease.nextName()));
     CompletableFuture<Response> response = context.requests().backend().write(take);
     KeyValue element;
     try {
@@ -85,7 +85,7 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
     if (element == null) {
       return null;
     }
-    ReceivedElement<T> delivery = ReceivedElement.watch(context, lease, take, element, codec);
+    ReceivedElement<T> delivery = ReceivedElement.watch(delayed(), lease, take, element, codec);
     if (Thread.interrupted()) {
       delivery.abandon();
       throw new InterruptedException();
@@ -97,10 +97,10 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
   private void unmark(Bytes holder) {
     // The earlier request is applied before this write or not at all. A transaction without a write
     // operation would not do, because etcd serves it as a read.
-    Bytes unusedKey = takenPrefix;
+    Bytes unusedKey = keys.taken();
     context.write(DeleteRangeRequest.of(unusedKey), Response.class).await();
     for (KeyValue marker :
-        context.read(ReadMode.LINEARIZABLE, RangeRequest.prefix(takenPrefix)).kvs()) {
+        context.read(ReadMode.LINEARIZABLE, RangeRequest.prefix(keys.taken())).kvs()) {
       if (marker.value().equals(holder)) {
         Compare isUnchanged = Compare.unchanged(marker.key(), marker.modRevision());
         TxnRequest deletion =
@@ -116,14 +116,17 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
       Retries.throwIfInterrupted();
       try {
         // Without idle consumers to overtake, concurrent callers need not wait for each other.
-        boolean mayTry = deadline.hasExpired() || !context.idleConsumers().containsKey(prefix);
+        boolean mayTry =
+            deadline.hasExpired() || !context.idleConsumers().containsKey(keys.prefix());
         R result =
-            mayTry && count(new ReadMode.AtLeast(0), deadline).count() > 0 ? attempt.run() : null;
+            mayTry && survey(new ReadMode.AtLeast(0), deadline).isWorthTrying()
+                ? attempt.run()
+                : null;
         if (result == null && !deadline.hasExpired()) {
           result = awaitIdle(attempt, deadline);
         }
         // Only a linearizable read can confirm that the queue is empty.
-        return result == null && count(ReadMode.LINEARIZABLE, deadline).count() > 0
+        return result == null && survey(ReadMode.LINEARIZABLE, deadline).isWorthTrying()
             ? attempt.run()
             : result;
       } catch (RejectedException failure) {
@@ -139,7 +142,7 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
         context
             .idleConsumers()
             .compute(
-                prefix,
+                keys.prefix(),
                 (same, known) -> (known == null ? new IdleConsumers() : known).add(changed));
     try {
       long seen = -1;
@@ -150,28 +153,42 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
           changed.await(deadline);
           continue;
         }
-        RangeResponse elements = count(new ReadMode.AtLeast(idle.revision()), deadline);
-        R result = elements.count() > 0 ? attempt.run() : null;
+        DelayedElements.Counts counts = survey(new ReadMode.AtLeast(idle.revision()), deadline);
+        R result = counts.isWorthTrying() ? attempt.run() : null;
         if (result != null) {
           return result;
         }
         seen = changes;
-        idle.watch(context.requests().backend(), prefix, takenPrefix, elements.revision());
+        idle.watch(context.requests().backend(), keys, counts.revision());
       }
       return null;
     } finally {
       if (context
               .idleConsumers()
-              .compute(prefix, (same, known) -> idle.remove(changed) ? idle : null)
+              .compute(keys.prefix(), (same, known) -> idle.remove(changed) ? idle : null)
           == null) {
         idle.close();
       }
     }
   }
 
-  /** Counts the elements, which saves a write and a lease if there are none. */
-  private RangeResponse count(ReadMode mode, Deadline deadline) throws InterruptedException {
-    return Retries.until(
-        deadline, () -> context.read(mode, RangeRequest.prefix(prefix).counting()));
+  /**
+   * Counts the elements, which saves a write and a lease if there are none, and moves some that are
+   * due to the tail.
+   */
+  private DelayedElements.Counts survey(ReadMode mode, Deadline deadline)
+      throws InterruptedException {
+    DelayedElements.Counts counts = Retries.until(deadline, () -> delayed().count(mode));
+    try {
+      if (counts.isDue()) {
+        Retries.until(deadline, delayed()::moveBatch);
+      }
+    } catch (RejectedException rejected) {
+      // Taking the other elements frees space.
+      if (rejected.reason() != RejectedException.Reason.NO_SPACE || !counts.mayHaveReady()) {
+        throw rejected;
+      }
+    }
+    return counts;
   }
 }

@@ -9,11 +9,11 @@ import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.PendingResult;
 import dev.balsa.internal.requests.StoreRequests;
 import dev.balsa.internal.requests.TransactionRequests;
+import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TakeRequest;
@@ -22,25 +22,35 @@ import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.recipes.Delivery;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
 /** A queue element, and the key that marks it as delivered to this instance. */
 public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
   private static final String CHANGED = "a client has changed or deleted its keys";
+  private static final Duration BACKOFF_MIN = Duration.ofSeconds(1);
+  private static final int BACKOFF_DOUBLINGS_MAX = 6;
 
+  private final DelayedElements delayed;
   private final KeyValue element;
   private final Codec<T> codec;
 
-  private ReceivedElement(KeyMirror marker, GrantedLease lease, KeyValue element, Codec<T> codec) {
+  private ReceivedElement(
+      DelayedElements delayed,
+      KeyMirror marker,
+      GrantedLease lease,
+      KeyValue element,
+      Codec<T> codec) {
     super(marker, lease, marker.range().key(), element.modRevision(), new Signal());
+    this.delayed = delayed;
     this.element = element;
     this.codec = codec;
   }
 
   /** Creates the delivery of an element that a request has just marked, and watches its marker. */
   static <T> ReceivedElement<T> watch(
-      RecipeContext context,
+      DelayedElements delayed,
       GrantedLease lease,
       TakeRequest take,
       KeyValue element,
@@ -48,8 +58,8 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
     long revision = element.modRevision();
     Bytes key = take.marker(element.key());
     KeyValue marker = new KeyValue(key, take.holder(), revision, revision, 1, lease.id());
-    try (KeyMirror mirror = new KeyMirror(context, RangeRequest.of(key))) {
-      ReceivedElement<T> delivery = new ReceivedElement<>(mirror, lease, element, codec);
+    try (KeyMirror mirror = new KeyMirror(delayed.context(), RangeRequest.of(key))) {
+      ReceivedElement<T> delivery = new ReceivedElement<>(delayed, mirror, lease, element, codec);
       mirror.offer(revision, new RangeResponse(revision, List.of(marker), false, 1));
       delivery.watch();
       return delivery;
@@ -63,7 +73,9 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
 
   @Override
   public int attempt() {
-    return (int) Math.min(element.version() - 1, Integer.MAX_VALUE);
+    return (int)
+        Math.min(
+            delayed.keys().earlierDeliveries(element) + element.version() - 1, Integer.MAX_VALUE);
   }
 
   @Override
@@ -76,30 +88,48 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
 
   @Override
   public void redeliverAfter(Duration delay) {
-    if (!delay.isZero()) {
+    if (delay.isPositive()) {
       ExpiryLeases.checked(delay);
     }
+    context.requests().rejectWriteInTransaction();
     requireHeld();
-    if (delay.isZero()) {
-      close();
-      return;
+    if (!delay.isPositive()) {
+      super.close();
+    } else if (!delay(delay)) {
+      throw rejected();
     }
-    // The marker moves to a lease that is never renewed, and is deleted when it expires.
-    PutRequest marker = PutRequest.of(key(), Bytes.utf8("delayed"));
-    Function<PendingResult<?, Long>, Boolean> move =
-        timer ->
-            ifExists(marker.withLease(timer.awaitUninterruptibly()))
-                .awaitUninterruptibly()
-                .succeeded();
+  }
+
+  @Override
+  public void close() {
+    NonBlocking.check();
     try {
-      if (!closeBy(() -> context.requests().expiryLeases().use(delay, move))) {
-        throw rejected();
+      if (isHeld()) {
+        delay(BACKOFF_MIN.multipliedBy(1 << Math.clamp(attempt() - 1, 0, BACKOFF_DOUBLINGS_MAX)));
       }
-    } catch (RequestFailedException failure) {
-      // The marker may have moved, so this instance's lease no longer proves that it is held.
-      abandon();
-      throw failure;
+    } catch (RequestFailedException releasedAnyway) {
+      // As with any hold, the release continues in the background.
     }
+    super.close();
+  }
+
+  /** Moves the element to the delayed ones, and returns false if it is no longer held. */
+  private boolean delay(Duration delay) {
+    Function<PendingResult<?, Long>, Boolean> move =
+        timer -> {
+          long lease = timer.awaitUninterruptibly();
+          TxnRequest request = removal(delayed.addition(element.value(), delay, lease, attempt()));
+          return context.write(request, TxnResponse.class).awaitUninterruptibly().succeeded();
+        };
+    return closeBy(() -> {
+      try {
+        return context.requests().expiryLeases().use(delay, move);
+      } catch (RequestFailedException failure) {
+        // The element may have moved, so this instance's lease no longer proves that it is held.
+        abandon();
+        throw failure;
+      }
+    });
   }
 
   /**
@@ -121,12 +151,14 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
   }
 
   private boolean remove(StoreRequests target) {
+    return target.write(removal(List.of()), TxnResponse.class).awaitUninterruptibly().succeeded();
+  }
+
+  private TxnRequest removal(List<RequestOp> otherWrites) {
     List<Compare> isOwn = List.of(exists(), Compare.unchanged(element.key(), token()));
-    List<RequestOp> deletions =
-        List.of(DeleteRangeRequest.of(element.key()), DeleteRangeRequest.of(key()));
-    return target
-        .write(new TxnRequest(isOwn, deletions, List.of()), TxnResponse.class)
-        .awaitUninterruptibly()
-        .succeeded();
+    List<RequestOp> writes = new ArrayList<>(otherWrites);
+    writes.add(DeleteRangeRequest.of(element.key()));
+    writes.add(DeleteRangeRequest.of(key()));
+    return new TxnRequest(isOwn, writes, List.of());
   }
 }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -36,6 +37,7 @@ public final class RecipeContext {
   private final String address;
   private final ThreadHolds threadHolds;
   private final Map<Bytes, IdleConsumers> idleConsumers = new ConcurrentHashMap<>();
+  private final AtomicLong delayedElements = new AtomicLong();
   private final Set<ElectionRecipe> elections = Collections.synchronizedSet(new LinkedHashSet<>());
   private final Map<Record, KeyMirror> mirrors = new HashMap<>();
   private final IdentityHashMap<KeyMirror, Record> mirrorIds = new IdentityHashMap<>();
@@ -99,6 +101,11 @@ public final class RecipeContext {
 
   Map<Bytes, IdleConsumers> idleConsumers() {
     return idleConsumers;
+  }
+
+  /** Returns a number that orders the elements that this instance has delayed. */
+  long nextDelayedNumber() {
+    return delayedElements.incrementAndGet();
   }
 
   /** Returns the elections that are campaigning or observing, oldest first. */

@@ -40,7 +40,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The elements of a queue that are not currently delivered. Thread-safe. */
+/** The elements of a queue that are neither delayed nor being delivered. Thread-safe. */
 final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQueue<T> {
   private final DistributedQueue<T> queue;
   private final QueueConsumer consumer;
@@ -58,7 +58,8 @@ final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQue
   public boolean offer(T element) {
     Bytes value = KeyHandle.encode(codec, Objects.requireNonNull(element, "element"));
     requests
-        .write(new PutSequentialRequest(consumer.prefix(), value), PutSequentialResponse.class)
+        .write(
+            new PutSequentialRequest(consumer.keys().ready(), value), PutSequentialResponse.class)
         .awaitUninterruptibly();
     return true;
   }
@@ -97,7 +98,8 @@ final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQue
 
   @Override
   public @Nullable T peek() {
-    RangeRequest head = RangeRequest.prefix(consumer.prefix()).withLimit(1).withoutValues();
+    moveDue();
+    RangeRequest head = RangeRequest.prefix(consumer.keys().ready()).withLimit(1).withoutValues();
     while (true) {
       RangeResponse found = available(head);
       if (found.kvs().isEmpty()) {
@@ -115,10 +117,11 @@ final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQue
 
   @Override
   public int size() {
+    moveDue();
     TxnResponse counts =
         read(
-            RangeRequest.prefix(consumer.prefix()).counting(),
-            RangeRequest.prefix(consumer.takenPrefix()).counting());
+            RangeRequest.prefix(consumer.keys().ready()).counting(),
+            RangeRequest.prefix(consumer.keys().taken()).counting());
     long size = RecipeContext.range(counts, 0).count() - RecipeContext.range(counts, 1).count();
     return Math.clamp(size, 0, Integer.MAX_VALUE);
   }
@@ -184,7 +187,8 @@ final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQue
 
   /** Returns the range up to the current last element, so that producers cannot prolong a scan. */
   private RangeRequest present() {
-    Bytes prefix = consumer.prefix();
+    moveDue();
+    Bytes prefix = consumer.keys().ready();
     RangeRequest tail = new PutSequentialRequest(prefix, Bytes.EMPTY).neighbor();
     KeyValue last = KeyHandle.first(requests.range(tail).awaitUninterruptibly());
     return RangeRequest.range(prefix, KeyLayout.after(last == null ? prefix : last.key()));
@@ -196,6 +200,14 @@ final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQue
         this, Spliterator.ORDERED | Spliterator.NONNULL | Spliterator.CONCURRENT);
   }
 
+  /** Adds the elements whose delay has ended, so that this view agrees with {@link #poll}. */
+  private void moveDue() {
+    Uninterruptibly.await(() -> {
+      consumer.delayed().moveAll();
+      return true;
+    });
+  }
+
   private TxnResponse read(RangeRequest elements, RangeRequest markers) {
     return requests.read(ReadMode.LINEARIZABLE, elements, markers).awaitUninterruptibly();
   }
@@ -204,7 +216,7 @@ final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQue
   private RangeResponse available(RangeRequest firstPage) {
     RangeRequest page = firstPage;
     while (true) {
-      TxnResponse read = read(page, RangeRequest.prefix(consumer.takenPrefix()).withoutValues());
+      TxnResponse read = read(page, RangeRequest.prefix(consumer.keys().taken()).withoutValues());
       RangeResponse elements = RecipeContext.range(read, 0);
       Set<Bytes> markers =
           RecipeContext.range(read, 1).kvs().stream()

@@ -1,16 +1,20 @@
 package dev.balsa.internal.queue;
 
 import dev.balsa.codec.Codec;
+import dev.balsa.core.Bytes;
+import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.data.TransactionAttempt;
 import dev.balsa.internal.locks.QueueConsumer;
 import dev.balsa.internal.requests.KeyHandle;
+import dev.balsa.internal.requests.Requests;
+import dev.balsa.internal.requests.StoreRequests;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
-import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.recipes.Delivery;
-import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Transaction;
 import java.time.Duration;
@@ -19,24 +23,44 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/** A queue whose elements are those of a deque. */
+/** Stores the elements of a queue under numbered keys. */
 public final class QueueRecipe<T> implements DistributedQueue<T> {
-  private final DistributedDeque<T> elements;
+  private final StoreRequests requests;
+  private final QueueConsumer consumer;
   private final Codec<T> codec;
 
-  /** Null within a transaction. */
-  private final @Nullable QueueConsumer consumer;
-
-  public QueueRecipe(
-      DistributedDeque<T> elements, Codec<T> codec, @Nullable QueueConsumer consumer) {
-    this.elements = elements;
-    this.codec = codec;
+  public QueueRecipe(StoreRequests requests, QueueConsumer consumer, Codec<T> codec) {
+    this.requests = requests;
     this.consumer = consumer;
+    this.codec = Objects.requireNonNull(codec, "codec");
   }
 
   @Override
   public void put(T element) {
-    elements.add(Objects.requireNonNull(element, "element"));
+    requests.writeBlind(new PutSequentialRequest(consumer.keys().ready(), encode(element))).await();
+  }
+
+  @Override
+  public void put(T element, Duration delay) {
+    if (!delay.isPositive()) {
+      put(element);
+      return;
+    }
+    Bytes value = encode(element);
+    requests
+        .cluster()
+        .expiryLeases()
+        .use(
+            delay,
+            timer -> {
+              long lease = Failures.naming(consumer.keys().prefix(), timer::await);
+              List<RequestOp> writes = consumer.delayed().addition(value, delay, lease, 0);
+              return requests.writeBlind(new TxnRequest(List.of(), writes, List.of())).await();
+            });
+  }
+
+  private Bytes encode(T element) {
+    return KeyHandle.encode(codec, Objects.requireNonNull(element, "element"));
   }
 
   @Override
@@ -66,20 +90,12 @@ public final class QueueRecipe<T> implements DistributedQueue<T> {
 
   @Override
   public long size() {
-    return elements.size();
+    return requests.range(consumer.keys().elements().counting()).await().count();
   }
 
   @Override
   public void clear() {
-    List<RequestOp> deletions =
-        List.of(
-            DeleteRangeRequest.prefix(consumer().prefix()),
-            DeleteRangeRequest.prefix(consumer().takenPrefix()));
-    consumer()
-        .context()
-        .requests()
-        .write(new TxnRequest(List.of(), deletions, List.of()), TxnResponse.class)
-        .await();
+    requests.writeBlind(DeleteRangeRequest.prefix(consumer().keys().prefix())).await();
   }
 
   @Override
@@ -89,11 +105,11 @@ public final class QueueRecipe<T> implements DistributedQueue<T> {
 
   @Override
   public DistributedQueue<T> within(Transaction transaction) {
-    return new QueueRecipe<>(elements.within(transaction), codec, null);
+    return new QueueRecipe<>(TransactionAttempt.requests(transaction, requests), consumer, codec);
   }
 
   private QueueConsumer consumer() {
-    if (consumer == null) {
+    if (!(requests instanceof Requests)) {
       throw new IllegalStateException(
           "cannot wait within a transaction, where a queue supports only put and size: receive "
               + "the element first, then call done(delivery) in the transaction");
@@ -103,6 +119,6 @@ public final class QueueRecipe<T> implements DistributedQueue<T> {
 
   @Override
   public String toString() {
-    return "queue backed by " + elements;
+    return "queue " + consumer.keys().prefix().utf8();
   }
 }

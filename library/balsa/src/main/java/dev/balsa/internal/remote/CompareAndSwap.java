@@ -6,6 +6,7 @@ import dev.balsa.internal.requests.TransactionRequests;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
@@ -45,11 +46,11 @@ sealed interface CompareAndSwap {
   record Swap(TxnRequest txn, Function<TxnResponse, Response> response) implements Plan {}
 
   /** Returns the emulation of a request, or null if etcd supports it. */
-  static @Nullable CompareAndSwap of(Request request) {
+  static @Nullable CompareAndSwap of(Request request, QueueEnds heads, QueueEnds tails) {
     return switch (request) {
       case AddRequest add -> new Add(add);
-      case PutSequentialRequest put -> new PutSequential(put);
-      case TakeRequest take -> new Take(take);
+      case PutSequentialRequest put -> new PutSequential(put, tails);
+      case TakeRequest take -> new Take(take, heads);
       default -> null;
     };
   }
@@ -89,15 +90,33 @@ sealed interface CompareAndSwap {
   }
 
   /** Emulates {@link PutSequentialRequest}. */
-  record PutSequential(PutSequentialRequest request) implements CompareAndSwap {
+  final class PutSequential implements CompareAndSwap {
+    private final PutSequentialRequest request;
+    private final QueueEnds tails;
+    private @Nullable Bytes tail;
+
+    PutSequential(PutSequentialRequest request, QueueEnds tails) {
+      this.request = request;
+      this.tails = tails;
+      this.tail = tails.get(request.prefix());
+    }
+
     @Override
     public TxnRequest read() {
-      return txn(List.of(), request.neighbor());
+      return txn(List.of(), tail == null ? request.neighbor() : request.neighborFrom(tail));
     }
 
     @Override
     public Plan plan(TxnResponse state) {
       KeyValue neighbor = KeyHandle.first(range(state, 0));
+      if (neighbor == null && tail != null) {
+        tails.forget(request.prefix());
+        tail = null;
+        return new ReadAgain();
+      }
+      if (neighbor != null && !request.descending()) {
+        tails.record(request.prefix(), neighbor.key(), range(state, 0).count());
+      }
       Bytes key = request.keyNextTo(neighbor == null ? null : neighbor.key());
       return new Swap(
           txn(
@@ -111,18 +130,31 @@ sealed interface CompareAndSwap {
   final class Take implements CompareAndSwap {
     private static final int FIRST_LIMIT = 16;
 
+    /** How many sequence numbers other consumers may take between two reads near the head. */
+    private static final int NUMBERS_AHEAD = 64;
+
     private final TakeRequest request;
+    private final QueueEnds heads;
+    private @Nullable Bytes head;
     private long limit = FIRST_LIMIT;
 
-    Take(TakeRequest request) {
+    Take(TakeRequest request, QueueEnds heads) {
       this.request = request;
+      this.heads = heads;
+      this.head = heads.get(request.prefix());
     }
 
     @Override
     public TxnRequest read() {
+      Bytes prefix = request.prefix();
+      Bytes end = KeyRange.prefixEnd(prefix);
+      if (head != null) {
+        long number = PutSequentialRequest.numberAbove(prefix, head) + NUMBERS_AHEAD;
+        end = PutSequentialRequest.key(prefix, Math.min(number, PutSequentialRequest.NUMBER_MAX));
+      }
       return txn(
           List.of(),
-          RangeRequest.prefix(request.prefix()).withLimit(limit).withoutValues(),
+          RangeRequest.range(prefix, end).withLimit(limit).withoutValues(),
           RangeRequest.prefix(request.markerPrefix()).withoutValues());
     }
 
@@ -133,11 +165,17 @@ sealed interface CompareAndSwap {
           range(state, 1).kvs().stream().map(KeyValue::key).collect(Collectors.toSet());
       for (KeyValue element : elements.kvs()) {
         if (!markers.contains(request.marker(element.key()))) {
+          heads.record(request.prefix(), element.key(), elements.count());
           return claim(element, state.revision());
         }
       }
       if (elements.more()) {
         limit = markers.size() + (long) FIRST_LIMIT;
+        return new ReadAgain();
+      }
+      if (head != null) {
+        heads.forget(request.prefix());
+        head = null;
         return new ReadAgain();
       }
       return new Done(new RangeResponse(state.revision(), List.of(), false, 0));

@@ -38,6 +38,8 @@ final class EtcdWrites implements Writes {
   private final EventLoop loop;
   private final Bytes epochKey;
   private final KeyOrder order;
+  private final QueueEnds heads = new QueueEnds();
+  private final QueueEnds tails = new QueueEnds();
 
   /** The revision at which the epoch key was last written. */
   private final Lazy<Long> epoch;
@@ -58,7 +60,7 @@ final class EtcdWrites implements Writes {
         request,
         () -> {
           CompletableFuture<Response> result = new CompletableFuture<>();
-          CompareAndSwap emulation = CompareAndSwap.of(request);
+          CompareAndSwap emulation = CompareAndSwap.of(request, heads, tails);
           if (emulation == null) {
             send(request, deadline, 0, result);
           } else {

@@ -74,11 +74,6 @@ public final class KeyLayout {
     return Bytes.utf8("/latch/" + escaped(name));
   }
 
-  /** Returns the prefix of the keys that mark queue elements as delivered. */
-  public static Bytes taken(String name) {
-    return below("/taken/", name);
-  }
-
   /** Returns the prefix of the keys that record a member's leases. */
   public static Bytes leases(long memberId) {
     return below("/lease/", Long.toString(memberId));

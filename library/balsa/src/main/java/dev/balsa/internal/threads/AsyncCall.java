@@ -1,9 +1,11 @@
 package dev.balsa.internal.threads;
 
 import dev.balsa.exception.LockLostException;
+import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.Subscription;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -86,6 +88,7 @@ public final class AsyncCall<T extends @Nullable Object> {
       switch (result) {
         case Optional<?> optional -> optional.ifPresent(AsyncCall::release);
         case List<?> list -> list.forEach(AsyncCall::release);
+        case Delivery<?> delivery -> delivery.redeliverAfter(Duration.ZERO);
         case Hold hold -> hold.close();
         case Subscription subscription -> subscription.close();
         case LeaderElection election -> election.close();

@@ -213,7 +213,7 @@ class ConcurrencyContractsTest {
               one.async(one.lock("l")::acquire), one.async(one.queue("q", String.class)::receive));
       cluster.advance(Duration.ofNanos(1000L * micros));
       calls.stream().filter(call -> !call.cancel(true)).forEach(call -> call.join().close());
-      assertThat(keys()).containsExactly("/queue/q/0000000000000001");
+      assertThat(keys()).containsExactly("/queue/q/ready/0000000000000001");
     }
   }
 
@@ -413,7 +413,7 @@ class ConcurrencyContractsTest {
     assertThatThrownBy(() -> queue.drainTo(queue)).isInstanceOf(IllegalArgumentException.class);
     assertThat(queue.poll(1, TimeUnit.SECONDS)).isNull();
     assertThat(queue.remainingCapacity()).isEqualTo(Integer.MAX_VALUE);
-    held.close();
+    held.redeliverAfter(Duration.ZERO);
     assertThat(queue.poll()).isEqualTo("c");
   }
 }

@@ -13,7 +13,6 @@ import dev.balsa.recipes.LeaderElection;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.RecipeRun.Program;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -215,7 +214,7 @@ class HoldSeedsTest {
         DistributedQueue<Long> queue = program.balsa.queue("q", Long.class);
         if (run.random.nextInt(5) < 2) {
           long element = next.incrementAndGet();
-          queue.put(element);
+          queue.put(element, ofSeconds(run.random.nextInt(-6, 6)));
           completed.add(element);
           return;
         }
@@ -231,8 +230,9 @@ class HoldSeedsTest {
       });
       BalsaMember member = run.cluster.member(1);
       List<Long> found = new ArrayList<>(member.map("shipped", Long.class).all().values());
-      for (Long left; (left = member.queue("q", Long.class).poll(Duration.ZERO)) != null; ) {
-        found.add(left);
+      DistributedQueue<Long> queue = member.queue("q", Long.class);
+      while (queue.size() > 0) {
+        found.add(queue.take());
       }
       assertThat(found)
           .as("each element has its effect once")

@@ -32,7 +32,7 @@ class QueueTest {
     List.of("a", "b", "c").forEach(queue(cluster, 1)::put);
     Delivery<String> first = queue(cluster, 2).receive(Duration.ZERO);
     assertThat(queue(cluster, 3).take()).isEqualTo("b");
-    first.close();
+    first.redeliverAfter(Duration.ZERO);
     AtomicInteger losses = new AtomicInteger();
     try (Delivery<String> again = queue(cluster, 3).receive(Duration.ZERO)) {
       again.onLost(losses::incrementAndGet);
@@ -82,6 +82,11 @@ class QueueTest {
   }
 
   @Test
+  void lateReleaseDoesNotAffectNextDelivery(TestCluster cluster) throws Exception {
+    arrivesLate(cluster, delivery -> delivery.redeliverAfter(Duration.ZERO));
+  }
+
+  @Test
   void lateDoneDoesNotAffectNextDelivery(TestCluster cluster) throws Exception {
     arrivesLate(cluster, Delivery::done);
   }
@@ -107,7 +112,7 @@ class QueueTest {
     try (TestCluster cluster = LockFaultsTest.withLongLeases()) {
       int slow = LockFaultsTest.follower(cluster);
       queue(cluster, slow).put("a");
-      queue(cluster, slow).receive(Duration.ZERO).close();
+      queue(cluster, slow).receive(Duration.ZERO).redeliverAfter(Duration.ZERO);
       cluster.slowDisk(slow, ofSeconds(15));
       assertThatThrownBy(() -> queue(cluster, slow).receive(Duration.ZERO))
           .isInstanceOf(UnknownOutcomeException.class);

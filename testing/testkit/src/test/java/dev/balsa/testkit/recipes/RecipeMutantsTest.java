@@ -59,7 +59,7 @@ class RecipeMutantsTest {
               HOLDS + "LeasedKey",
               "List.of(exists())",
               "List.of()",
-              "QueueTest.lateCloseDoesNotAffectNextDelivery",
+              "QueueTest.lateReleaseDoesNotAffectNextDelivery",
               "the next delivery is still held"),
           new Bug(
               "a timed-out waiter leaves its key",
@@ -129,7 +129,7 @@ class RecipeMutantsTest {
           new Bug(
               "a transaction's done does not remove the element",
               HOLDS + "ReceivedElement",
-              "DeleteRangeRequest.of(element.key()),",
+              "writes.add(DeleteRangeRequest.of(element.key()));",
               "",
               "HoldSeedsTest.deliveries",
               "each element has its effect once"),

@@ -77,7 +77,7 @@ class ShutdownTest {
     assertThat(hold.isHeld()).isTrue();
     assertThat(closing.counter("c").addAndGet(1)).as("the holder can finish its work").isEqualTo(1);
     hold.close();
-    assertThat(next).succeedsWithin(ofMillis(100));
+    assertThat(next).succeedsWithin(recipe == Recipe.DELIVERY ? ofSeconds(3) : ofMillis(100));
     assertThat(closed).succeedsWithin(ofSeconds(1));
   }
 

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.Balsa;
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
-import dev.balsa.internal.data.DequeRecipe;
 import dev.balsa.internal.locks.BarrierRecipe;
 import dev.balsa.internal.locks.ElectionRecipe;
 import dev.balsa.internal.locks.LatchRecipe;
 import dev.balsa.internal.locks.LockRecipe;
 import dev.balsa.internal.locks.QueueConsumer;
+import dev.balsa.internal.locks.QueueKeys;
 import dev.balsa.internal.locks.ReadWriteLockRecipe;
 import dev.balsa.internal.locks.RecipeContext;
 import dev.balsa.internal.locks.SemaphoreRecipe;
@@ -88,9 +88,7 @@ class WaitersTest {
 
   private static DistributedQueue<String> queue(RecipeContext context) {
     return new QueueRecipe<>(
-        new DequeRecipe<>(context.requests(), PREFIX, Codec.utf8()),
-        Codec.utf8(),
-        new QueueConsumer(context, PREFIX, Bytes.utf8("/taken/")));
+        context.requests(), new QueueConsumer(context, new QueueKeys(PREFIX)), Codec.utf8());
   }
 
   @Test

@@ -1,0 +1,283 @@
+package dev.balsa.testkit.recipes;
+
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.Balsa;
+import dev.balsa.codec.Codec;
+import dev.balsa.core.Bytes;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.locks.QueueConsumer;
+import dev.balsa.internal.locks.QueueKeys;
+import dev.balsa.internal.locks.RecipeContext;
+import dev.balsa.internal.locks.SharedLease;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.queue.QueueRecipe;
+import dev.balsa.internal.remote.RemoteBalsa;
+import dev.balsa.internal.requests.Requests;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.recipes.Delivery;
+import dev.balsa.recipes.DistributedQueue;
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.Seeds;
+import dev.balsa.testkit.SeededClusters;
+import dev.balsa.testkit.TestCluster;
+import dev.balsa.testkit.recipes.MeteredBackend.Work;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests delayed elements and the backoff after a failed attempt. */
+class QueueDelaysTest {
+  /** The documented rounding of a short delay, and the time until the leader notices an expiry. */
+  private static final Duration LATENESS_MAX = ofSeconds(4);
+
+  enum Instance {
+    MEMBER,
+    CLIENT,
+    ETCD_CLIENT;
+
+    Balsa of(TestCluster cluster) {
+      return switch (this) {
+        case MEMBER -> cluster.member(1);
+        case CLIENT -> cluster.client("tenant-1");
+        case ETCD_CLIENT -> cluster.etcdClient();
+      };
+    }
+  }
+
+  /** An element of the model, which becomes available between two times. */
+  private record Waiting(Duration earliest, Duration latest, int deliveries) {}
+
+  private final TestCluster cluster = SeededClusters.start(1, Seeds.FIRST);
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  static LongStream seeds() {
+    return Seeds.take(Effort.choose(2, 6, 300));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void elementsAreNeitherEarlyNorLateNorLost(long seed) throws InterruptedException {
+    SplittableRandom random = new SplittableRandom(seed);
+    List<Balsa> instances = List.of(cluster.member(1), cluster.client(), cluster.etcdClient());
+    Map<Integer, Waiting> model = new HashMap<>();
+    for (int step = 0; step < 200; step++) {
+      Balsa balsa = instances.get(random.nextInt(instances.size()));
+      DistributedQueue<Integer> queue = balsa.queue("q-7", Integer.class);
+      Duration delay = ofMillis(random.nextInt(-2000, 6000));
+      Duration start = cluster.elapsed();
+      switch (random.nextInt(10)) {
+        case 0 -> {
+          queue.put(step * 100, delay);
+          model.put(step * 100, waiting(start, delay, 0));
+        }
+        case 1 -> {
+          int count = random.nextInt(20) == 0 ? 60 : random.nextInt(3);
+          int[] elements = IntStream.range(step * 100, step * 100 + count).toArray();
+          balsa.runInTransaction(
+              tx -> IntStream.of(elements).forEach(each -> queue.within(tx).put(each, delay)));
+          IntStream.of(elements).forEach(each -> model.put(each, waiting(start, delay, 0)));
+        }
+        case 2 -> cluster.advance(delay.abs());
+        case 3 -> {
+          List<Integer> seen = List.copyOf(queue.asBlockingQueue());
+          assertThat(seen).containsAll(overdue(model, start)).doesNotHaveDuplicates();
+          seen.forEach(
+              each -> assertThat(model.get(each).earliest).isLessThanOrEqualTo(cluster.elapsed()));
+        }
+        default -> consume(queue, model, random.nextInt(4), delay);
+      }
+      assertThat(queue.size()).isEqualTo(model.size());
+    }
+    DistributedQueue<Integer> queue = cluster.member(1).queue("q-7", Integer.class);
+    while (!model.isEmpty()) {
+      assertThat(model.remove(queue.poll(ofSeconds(64).plus(LATENESS_MAX)))).isNotNull();
+    }
+    assertThat(queue.poll(LATENESS_MAX)).isNull();
+    assertThat(storedKeys()).as("an empty queue stores nothing").isZero();
+  }
+
+  private void consume(
+      DistributedQueue<Integer> queue, Map<Integer, Waiting> model, int ending, Duration delay)
+      throws InterruptedException {
+    List<Integer> overdue = overdue(model, cluster.elapsed());
+    Delivery<Integer> delivery = queue.receive(Duration.ZERO);
+    if (delivery == null) {
+      assertThat(overdue).as("overdue elements").isEmpty();
+      return;
+    }
+    Waiting element = model.remove(delivery.value());
+    Duration now = cluster.elapsed();
+    assertThat(now).isGreaterThanOrEqualTo(element.earliest);
+    assertThat(delivery.attempt()).isEqualTo(element.deliveries + 1);
+    switch (ending) {
+      case 0 -> {
+        delivery.redeliverAfter(delay);
+        model.put(delivery.value(), waiting(now, delay, delivery.attempt()));
+      }
+      case 1 -> {
+        delivery.close();
+        Duration backoff = ofSeconds(1L << Math.min(element.deliveries, 6));
+        model.put(delivery.value(), waiting(now, backoff, delivery.attempt()));
+      }
+      default -> delivery.done();
+    }
+  }
+
+  private Waiting waiting(Duration start, Duration delay, int deliveries) {
+    Duration now = cluster.elapsed();
+    return delay.isPositive()
+        ? new Waiting(start.plus(delay), now.plus(delay).plus(LATENESS_MAX), deliveries)
+        : new Waiting(start, now, deliveries);
+  }
+
+  private static List<Integer> overdue(Map<Integer, Waiting> model, Duration now) {
+    return model.keySet().stream()
+        .filter(each -> model.get(each).latest.compareTo(now) <= 0)
+        .toList();
+  }
+
+  private long storedKeys() {
+    return ((EmbeddedMember) cluster.member(1))
+        .store()
+        .range(RangeRequest.prefix(Bytes.utf8("/queue/")).counting())
+        .count();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void failingElementDoesNotBlockOthers(Instance instance) throws InterruptedException {
+    DistributedQueue<String> queue = instance.of(cluster).queue("q", String.class);
+    List.of("bad", "good").forEach(queue::put);
+    List<String> attempts = new ArrayList<>();
+    while (attempts.size() < 4) {
+      try (Delivery<String> job = queue.receive()) {
+        attempts.add(job.value() + job.attempt());
+        if (job.value().equals("good")) {
+          job.done();
+        }
+      }
+    }
+    assertThat(attempts).containsExactly("bad1", "good1", "bad2", "bad3");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void dueElementsJoinTailInOrder(Instance instance) throws InterruptedException {
+    DistributedQueue<Integer> queue = instance.of(cluster).queue("q", Integer.class);
+    for (int i = 1; i <= 120; i++) {
+      queue.put(i, ofSeconds(i <= 110 ? 5 : 15));
+    }
+    queue.put(0);
+    cluster.advance(ofSeconds(20));
+    for (int i = 0; i <= 120; i++) {
+      assertThat(queue.poll(Duration.ZERO)).isEqualTo(i);
+    }
+  }
+
+  @Test
+  void clearRemovesDelayedElementsAndFailedTransactionAddsNone() throws InterruptedException {
+    Balsa balsa = cluster.member(1);
+    DistributedQueue<String> queue = balsa.queue("q", String.class);
+    queue.put("cleared", ofSeconds(5));
+    queue.clear();
+    assertThatThrownBy(() ->
+            balsa.runInTransaction(tx -> {
+              queue.within(tx).put("aborted", ofSeconds(5));
+              assertThat(queue.within(tx).size()).isOne();
+              throw new ArithmeticException();
+            }))
+        .isInstanceOf(ArithmeticException.class);
+    assertThat(storedKeys()).isZero();
+    queue.put("kept", ofSeconds(5));
+    assertThat(queue.take()).isEqualTo("kept");
+    assertThat(queue.poll(ofSeconds(10))).isNull();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void largestElementThatCanBeDelayedIsDelivered(Instance instance) throws InterruptedException {
+    DistributedQueue<byte[]> queue = instance.of(cluster).queue("q", Codec.bytes());
+    queue.put(new byte[1], ofSeconds(5));
+    int size = 3 << 19;
+    for (boolean isAccepted = false; !isAccepted; ) {
+      try {
+        queue.put(new byte[--size], ofSeconds(5));
+        isAccepted = true;
+      } catch (RejectedException rejected) {
+        assertThat(rejected.reason()).isEqualTo(RejectedException.Reason.TOO_LARGE);
+      }
+    }
+    assertThat(queue.take()).hasSize(1);
+    assertThat(queue.take()).hasSize(size);
+  }
+
+  @Test
+  void longQueueOnEtcdKeepsItsOrderWhileOthersUseIt() throws InterruptedException {
+    DistributedQueue<Integer> own = cluster.etcdClient().queue("q", Integer.class);
+    DistributedQueue<Integer> other = cluster.member(1).queue("q", Integer.class);
+    SplittableRandom random = new SplittableRandom(Seeds.FIRST);
+    int added = 0;
+    int taken = 0;
+    for (int length : List.of(400, 300, 0, 270, 0)) {
+      while (added - taken != length) {
+        DistributedQueue<Integer> queue = random.nextBoolean() ? own : other;
+        for (int run = 1 << random.nextInt(8); run > 0 && added - taken != length; run--) {
+          if (added - taken < length) {
+            queue.put(added++);
+          } else {
+            assertThat(queue.poll(Duration.ZERO)).isEqualTo(taken++);
+          }
+        }
+      }
+    }
+    assertThat(own.poll(Duration.ZERO)).isNull();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CLIENT", "ETCD_CLIENT"})
+  void workOfConsumerDoesNotGrowWithDelayedElements(Instance instance) throws Exception {
+    Map<Work, Long> work = new EnumMap<>(Work.class);
+    var meter =
+        new MeteredBackend(
+            ((RemoteBalsa) instance.of(cluster)).backend(),
+            ((EmbeddedMember) cluster.member(1)).store(),
+            work);
+    Requests requests = new Requests(meter.backend);
+    var context = new RecipeContext(requests, new SharedLease(requests, null, 600), "client");
+    var consumer = new QueueConsumer(context, new QueueKeys(Bytes.utf8("/queue/q/")));
+    DistributedQueue<String> queue = new QueueRecipe<>(requests, consumer, Codec.utf8());
+    IntFunction<Duration> delay = i -> ofHours(1 + i % 5);
+    List<Map<Work, Long>> costs = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      queue.put("element");
+      work.clear();
+      Delivery<String> delivery = queue.receive();
+      costs.add(new EnumMap<>(work));
+      delivery.redeliverAfter(delay.apply(i));
+    }
+    assertThat(costs.getLast()).isEqualTo(costs.get(1));
+    RangeRequest skipped = RangeRequest.prefix(consumer.keys().taken()).counting();
+    assertThat(requests.range(skipped).await().count()).as("keys that a take skips").isZero();
+  }
+}
