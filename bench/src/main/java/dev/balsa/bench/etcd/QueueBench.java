@@ -71,11 +71,10 @@ public final class QueueBench extends Benchmark {
     DistributedQueue<Integer> full = balsa.queue(waiting, Integer.class);
     for (int added = 0; added < elements; added += PUTS_PER_TRANSACTION) {
       int first = added;
-      balsa.transaction(tx -> {
+      balsa.runInTransaction(tx -> {
         for (int i = first; i < Math.min(elements, first + PUTS_PER_TRANSACTION); i++) {
           full.within(tx).put(i, delays.apply(i));
         }
-        return null;
       });
     }
     DistributedQueue<Integer> empty = balsa.queue("empty", Integer.class);

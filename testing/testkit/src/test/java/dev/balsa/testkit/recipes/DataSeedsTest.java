@@ -135,8 +135,8 @@ class DataSeedsTest {
           pending.decrementAndGet();
         }
       });
-      List<Long> removed = values(history(run, "/queue/q/").map(Change::before));
-      assertThat(values(history(run, "/queue/q/").map(Change::after)))
+      List<Long> removed = values(history(run, "/queue/q/ready/").map(Change::before));
+      assertThat(values(history(run, "/queue/q/ready/").map(Change::after)))
           .as("first in, first out")
           .startsWith(removed.toArray(Long[]::new));
       assertThat(taken)
