@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -41,6 +42,7 @@ public final class RecipeContext {
   private final String address;
   private final ThreadHolds threadHolds;
   private final Map<Bytes, IdleConsumers> idleConsumers = new ConcurrentHashMap<>();
+  private final AtomicLong delayedElements = new AtomicLong();
   private final Set<ElectionRecipe> elections = Collections.synchronizedSet(new LinkedHashSet<>());
   private final Set<StateFollower<?, ?>> followers =
       Collections.synchronizedSet(new LinkedHashSet<>());
@@ -106,6 +108,11 @@ public final class RecipeContext {
 
   Map<Bytes, IdleConsumers> idleConsumers() {
     return idleConsumers;
+  }
+
+  /** Returns a number that orders the elements that this instance has delayed. */
+  long nextDelayedNumber() {
+    return delayedElements.incrementAndGet();
   }
 
   /** Returns the elections that are campaigning or have had listeners, oldest first. */

@@ -3,6 +3,7 @@ package dev.balsa.testkit.recipes;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.BalsaMember;
 import dev.balsa.recipes.Delivery;
@@ -52,7 +53,7 @@ class RecipePagesTest {
             .matcher(source)
             .results()
             .toList();
-    assertThat(examples).hasSize(11);
+    assertThat(examples).hasSize(13);
     for (var example : examples) {
       assertThat(Path.of("../../docs/library/recipes", example.group(1)))
           .content()
@@ -198,6 +199,51 @@ class RecipePagesTest {
     // end
     assertThat(shipped.all()).containsExactly("4711");
     assertThat(orders.size()).isZero();
+  }
+
+  @Test
+  void delayedElement(TestCluster cluster) throws Exception {
+    Duration start = cluster.elapsed();
+    // queue.md
+    DistributedQueue<String> reminders = balsa.queue("reminders", String.class);
+    reminders.put("call Ann", Duration.ofSeconds(20));
+    String reminder = reminders.take(); // returns after about 21 seconds
+    // end
+    assertThat(reminder).isEqualTo("call Ann");
+    assertThat(cluster.elapsed().minus(start).toSeconds()).isBetween(20L, 22L);
+  }
+
+  @Test
+  void failingElementIsSetAside() throws Exception {
+    DistributedQueue<String> orders = balsa.queue("orders", String.class);
+    orders.put("unknown");
+    for (int attempt = 1; attempt <= 3; attempt++) {
+      assertThatThrownBy(() -> consume(orders)).isInstanceOf(IllegalArgumentException.class);
+    }
+    consume(orders);
+    assertThat(orders.size()).isZero();
+    assertThat(balsa.queue("failed-orders", String.class).take()).isEqualTo("unknown");
+  }
+
+  private void consume(DistributedQueue<String> orders) throws InterruptedException {
+    // queue.md
+    DistributedQueue<String> failed = balsa.queue("failed-orders", String.class);
+    try (Delivery<String> order = orders.receive()) {
+      if (order.attempt() > 3) {
+        balsa.runInTransaction(tx -> {
+          tx.done(order);
+          failed.within(tx).put(order.value());
+        });
+      } else {
+        ship(order.value());
+        order.done();
+      }
+    }
+    // end
+  }
+
+  private static void ship(String order) {
+    throw new IllegalArgumentException("no such order: " + order);
   }
 
   @Test
