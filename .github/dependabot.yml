@@ -21,6 +21,7 @@ updates:
       - /examples/class-path
       - /examples/jetcd
       - /examples/module-path
+      - /examples/scheduler
     schedule:
       interval: weekly
     ignore:

@@ -360,9 +360,9 @@ public interface Balsa extends AutoCloseable {
    *
    * <p>The code is interrupted if the returned future is canceled with {@code cancel(true)}, or is
    * completed from outside, as by {@code orTimeout}. If it still returns a {@link
-   * dev.balsa.recipes.Hold}, a {@link Subscription} or a {@link LeaderElection}, alone or in an
-   * {@code Optional} or {@code List}, that object is closed. Canceling a dependent stage has no
-   * effect on the code.
+   * dev.balsa.recipes.Hold}, a {@link Subscription}, a {@link dev.balsa.recipes.Registration} or a
+   * {@link LeaderElection}, alone or in an {@code Optional} or {@code List}, that object is closed.
+   * Canceling a dependent stage has no effect on the code.
    *
    * @param <R> the type of the result
    * @param call the code to run

@@ -172,7 +172,7 @@ public final class RegisteredKeys extends KeyMirror {
 
   private void pause() {
     try {
-      context.threads().await(new CompletableFuture<>(), PAUSE_NANOS);
+      context.threads().await(context.requests().backend().stopped(), PAUSE_NANOS);
     } catch (InterruptedException interrupted) {
       fail(new IllegalStateException("interrupted while registering in " + range().key().utf8()));
     }

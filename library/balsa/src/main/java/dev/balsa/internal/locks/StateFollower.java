@@ -225,7 +225,8 @@ public final class StateFollower<E, S> implements Subscription {
       if (!isTooLarge && sizeBytes() > Backend.READ_BYTES_MAX) {
         isTooLarge = true;
         String message =
-            "it has more than %d MiB; use listen()".formatted(Backend.READ_BYTES_MAX >> 20);
+            "%s exceeds %d MiB, which is too large to follow; use listen()"
+                .formatted(StateFollower.this, Backend.READ_BYTES_MAX >> 20);
         context
             .threads()
             .completions()

@@ -4,6 +4,7 @@ import dev.balsa.exception.LockLostException;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
+import dev.balsa.recipes.Registration;
 import dev.balsa.recipes.Subscription;
 import java.time.Duration;
 import java.util.List;
@@ -91,6 +92,7 @@ public final class AsyncCall<T extends @Nullable Object> {
         case Delivery<?> delivery -> delivery.redeliverAfter(Duration.ZERO);
         case Hold hold -> hold.close();
         case Subscription subscription -> subscription.close();
+        case Registration<?> registration -> registration.close();
         case LeaderElection election -> election.close();
         case null, default -> {}
       }

@@ -18,6 +18,7 @@ import dev.balsa.recipes.DistributedSet;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.MapChange;
+import dev.balsa.recipes.Registration;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
@@ -29,6 +30,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,7 +56,7 @@ class RecipePagesTest {
             .matcher(source)
             .results()
             .toList();
-    assertThat(examples).hasSize(13);
+    assertThat(examples).hasSize(17);
     for (var example : examples) {
       assertThat(Path.of("../../docs/library/recipes", example.group(1)))
           .content()
@@ -157,6 +160,47 @@ class RecipePagesTest {
     cluster.advance(ofSeconds(5));
     election.close();
     assertThat(done).containsExactly("start true", "stop");
+  }
+
+  @Test
+  void registration(TestCluster cluster) {
+    // registration.md
+    DistributedMap<String, String> services = balsa.map("services", String.class);
+    Registration<String> registration = services.register("billing-1", "10.0.0.7:8080");
+    // end
+    // registration.md
+    Hold hold = registration.hold();
+    if (hold != null) {
+      balsa.runInTransaction(tx -> {
+        tx.require(hold); // the write happens only while this process owns the entry
+        balsa.counter("invoices").within(tx).add(1);
+      });
+    }
+    // end
+    DistributedMap<String, String> seen = cluster.member(2).map("services", String.class);
+    assertThat(seen.get("billing-1")).isEqualTo("10.0.0.7:8080");
+    assertThat(balsa.counter("invoices").get()).isOne();
+    cluster.kill(1);
+    cluster.advance(ofSeconds(20));
+    assertThat(seen.all()).isEmpty();
+  }
+
+  @Test
+  void follow(TestCluster cluster) {
+    // follow.md
+    AtomicReference<Map<String, String>> addresses = new AtomicReference<>(Map.of());
+    Subscription subscription = balsa.map("services", String.class).follow(addresses::set);
+    // end
+    // follow.md
+    AtomicInteger limit = new AtomicInteger(100);
+    balsa.value("limit", Integer.class).follow(value -> limit.set(value.orElse(100)));
+    // end
+    cluster.member(2).map("services", String.class).register("billing-1", "10.0.0.7:8080");
+    cluster.member(2).value("limit", Integer.class).set(5);
+    cluster.advance(ofSeconds(1));
+    subscription.close();
+    assertThat(addresses).hasValue(Map.of("billing-1", "10.0.0.7:8080"));
+    assertThat(limit).hasValue(5);
   }
 
   @Test

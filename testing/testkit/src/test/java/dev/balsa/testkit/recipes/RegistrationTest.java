@@ -1,6 +1,7 @@
 package dev.balsa.testkit.recipes;
 
 import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -158,6 +159,16 @@ class RegistrationTest {
     }
     cluster.advance(ofSeconds(5));
     assertThat(changes).hasSize(11);
+  }
+
+  @Test
+  void registrationThatNobodyReceivesIsClosed() {
+    cluster.pause(cluster.leader());
+    var call = client.async(() -> own.register("k", "1"));
+    cluster.advance(ofMillis(100));
+    assertThat(call.cancel(true)).isTrue();
+    cluster.advance(ofSeconds(30));
+    assertThat(cluster.client().map("m", String.class).all()).isEmpty();
   }
 
   @Test

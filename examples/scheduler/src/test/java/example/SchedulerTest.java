@@ -1,0 +1,102 @@
+package example;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import dev.balsa.Balsa;
+import dev.balsa.testkit.BalsaTest;
+import dev.balsa.testkit.TestCluster;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+@BalsaTest(members = 1)
+class SchedulerTest {
+  private final Map<String, Balsa> workers = new HashMap<>();
+  private final Map<String, Future<?>> terminations = new HashMap<>();
+  private final List<String> attempts = new ArrayList<>();
+  private TestCluster cluster;
+  private Balsa observer;
+
+  @BeforeEach
+  void startWorkers(TestCluster started) {
+    cluster = started;
+    observer = cluster.member(1);
+    for (String name : List.of("a", "b", "c")) {
+      workers.put(name, cluster.client());
+      terminations.put(name, Scheduler.start(workers.get(name), name, this::handle));
+    }
+    cluster.advance(ofSeconds(2));
+    assertEquals(workers.keySet(), owners());
+  }
+
+  private void handle(String job, int attempt) {
+    attempts.add(job);
+    if (job.equals("broken") || (job.startsWith("flaky") && attempt == 1)) {
+      throw new IllegalStateException("planted");
+    }
+  }
+
+  private Set<String> owners() {
+    return Set.copyOf(Scheduler.owners(observer).all().values());
+  }
+
+  private List<Scheduler.Result> results() {
+    return List.copyOf(Scheduler.results(observer).asBlockingQueue());
+  }
+
+  @Test
+  void eachJobHasOneResultAlthoughOneLeaderPausesAndTheNextDies() {
+    List<String> jobs = IntStream.range(10, 30).mapToObj(i -> "flaky-" + i).toList();
+    jobs.forEach(job -> Scheduler.submit(observer, job));
+    List<String> candidates = observer.election("scheduler").candidates();
+    cluster.pause(workers.get(candidates.get(0)));
+    cluster.advance(ofSeconds(15));
+    assertEquals(Set.of(candidates.get(1), candidates.get(2)), owners());
+
+    cluster.kill(workers.get(candidates.get(1)));
+    cluster.resume(workers.get(candidates.get(0)));
+    cluster.advance(ofSeconds(30));
+    assertEquals(Set.of(candidates.get(0), candidates.get(2)), owners());
+    assertEquals(jobs, results().stream().map(Scheduler.Result::job).sorted().toList());
+    assertFalse(terminations.get(candidates.get(0)).isDone());
+  }
+
+  @Test
+  void brokenJobIsRetriedWithDelaysAndThenGivenUp() {
+    Scheduler.submit(observer, "broken");
+    cluster.advance(ofSeconds(5));
+    assertEquals(List.of(), results());
+    cluster.advance(ofMinutes(1));
+    assertEquals(Scheduler.ATTEMPTS_MAX, attempts.size());
+    assertEquals(List.of(false), results().stream().map(Scheduler.Result::succeeded).toList());
+  }
+
+  @Test
+  void workersCarryOnAfterOutageOfCluster() {
+    Scheduler.submit(observer, "flaky");
+    cluster.kill(1);
+    cluster.advance(ofMinutes(1));
+    cluster.start(1);
+    observer = cluster.member(1);
+    cluster.advance(ofSeconds(30));
+    assertEquals(workers.keySet(), owners());
+    assertEquals(1, results().size());
+    terminations.values().forEach(termination -> assertFalse(termination.isDone()));
+  }
+
+  @Test
+  void closedWorkerHandsOverAtOnce() {
+    workers.get("a").close();
+    cluster.advance(ofSeconds(1));
+    assertEquals(Set.of("b", "c"), owners());
+  }
+}
