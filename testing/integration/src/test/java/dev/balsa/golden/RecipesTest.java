@@ -59,6 +59,11 @@ final class RecipesTest {
       }
       balsa.queue(NAME, Long.class).receive().redeliverAfter(Duration.ofHours(1));
       balsa.queue(NAME, Long.class).receive();
+      balsa.queue("retried", Long.class).put(4L);
+      balsa.queue("retried", Long.class).receive().close();
+      cluster.advance(Duration.ofSeconds(5));
+      balsa.queue("retried", Long.class).receive().redeliverAfter(Duration.ZERO);
+      assertThat(balsa.queue("retried", Long.class).asBlockingQueue()).hasSize(1);
       balsa.lock(NAME).acquire();
       balsa.etcdLock("/of/etcd").acquire();
       balsa.readWriteLock("read").readLock().acquire();
@@ -95,6 +100,8 @@ final class RecipesTest {
       assertThat(balsa.set(NAME, String.class).all()).containsExactly("x/y");
       assertThat(balsa.latch(NAME, 3).count()).isEqualTo(2);
       assertThat(balsa.queue(NAME, Long.class).take()).isEqualTo(3);
+      assertThat(balsa.queue(NAME, Long.class).size()).isEqualTo(2);
+      assertThat(balsa.queue("retried", Long.class).receive().attempt()).isEqualTo(2);
       assertThat(balsa.lock(NAME).tryLock()).isFalse();
       assertThat(balsa.etcdLock("/of/etcd").tryLock()).isFalse();
       assertThat(balsa.readWriteLock("read").writeLock().tryLock()).isFalse();
@@ -124,9 +131,13 @@ final class RecipesTest {
     }
   }
 
-  /** Replaces what depends on the run: the lease's ID, the counter after it, and a revision. */
+  /** Replaces what depends on the run: the IDs of leases, a counter, a time and a revision. */
   private static String normalize(Bytes bytes, KeyValue pair) {
-    String text = bytes.utf8();
+    String text =
+        bytes
+            .utf8()
+            .replaceFirst("7fba15\\p{XDigit}{10}", Long.toHexString(LEASE))
+            .replaceFirst("^\\d{4}-.*Z$", "2000-01-01T00:00:00.000Z");
     return pair.lease() == 0
         ? text.replaceFirst("^(1 1):\\d+$", "$1:1")
         : text.replace(Long.toHexString(pair.lease()), Long.toHexString(LEASE))

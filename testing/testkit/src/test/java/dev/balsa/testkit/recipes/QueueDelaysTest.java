@@ -218,18 +218,18 @@ class QueueDelaysTest {
   @EnumSource
   void largestElementThatCanBeDelayedIsDelivered(Instance instance) throws InterruptedException {
     DistributedQueue<byte[]> queue = instance.of(cluster).queue("q", Codec.bytes());
-    queue.put(new byte[1], ofSeconds(5));
-    int size = 3 << 19;
-    for (boolean isAccepted = false; !isAccepted; ) {
+    int size = (3 << 19) - 512;
+    for (int step = 256; step > 0; step /= 2) {
       try {
-        queue.put(new byte[--size], ofSeconds(5));
-        isAccepted = true;
+        queue.put(new byte[size + step], ofSeconds(1));
       } catch (RejectedException rejected) {
         assertThat(rejected.reason()).isEqualTo(RejectedException.Reason.TOO_LARGE);
+        continue;
       }
+      size += step;
+      assertThat(queue.take()).hasSize(size);
     }
-    assertThat(queue.take()).hasSize(1);
-    assertThat(queue.take()).hasSize(size);
+    assertThat(size).as("the search has found the limit").isBetween((3 << 19) - 511, (3 << 19) - 2);
   }
 
   @Test
