@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * writes its own value again. A key has one owner at a time. While the key belongs to another
  * registration, of any instance, or has a time to live, this registration waits for it to go.
  *
- * <p>Instances are thread-safe. Applications must not implement this interface; a release may add
- * methods.
+ * <p>Instances are thread-safe.
+ *
+ * <p>Applications must not implement this interface; a release may add methods.
  *
  * @param <V> the type of the value
  */

@@ -99,13 +99,16 @@ class SubscriptionsTest {
 
     subscriptions.values().forEach(Subscription::close);
     cluster.advance(ofSeconds(1));
-    Await.until(
-        "the callbacks are collected",
-        () -> {
-          System.gc();
-          return calls.refersTo(null);
-        });
-    Reference.reachabilityFence(List.of(subscriptions, hold, election));
+    try {
+      Await.until(
+          "the callbacks are collected",
+          () -> {
+            System.gc();
+            return calls.refersTo(null);
+          });
+    } finally {
+      Reference.reachabilityFence(List.of(subscriptions, hold, election));
+    }
   }
 
   /** Returns a reference to an object that only the callbacks keep alive. */
