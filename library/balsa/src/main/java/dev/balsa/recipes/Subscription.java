@@ -8,6 +8,11 @@ import org.jspecify.annotations.Nullable;
  * the source of its events ends: the hold, the election or the {@code Balsa} instance. You need to
  * close it only to remove the listener earlier. Instances are thread-safe.
  *
+ * {@snippet :
+ * Subscription changes = balsa.map("prices", Long.class).listen(System.out::println);
+ * changes.close(); // prints no further changes
+ * }
+ *
  * <p>Applications must not implement this interface; a release may add methods.
  */
 public interface Subscription extends AutoCloseable {

@@ -7,10 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaType;
 import dev.balsa.testing.LintTest;
-import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +19,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Keeps the exported API small and self-contained. */
@@ -81,7 +79,7 @@ final class ExportsTest {
     List<JavaClass> interfaces =
         promised()
             .filter(type -> type.isInterface() && !type.isAnnotation())
-            .filter(type -> !type.reflect().isSealed())
+            .filter(type -> !source(type).contains("sealed interface " + type.getSimpleName()))
             .toList();
     assertThat(interfaces).hasSizeGreaterThan(25);
     for (JavaClass type : interfaces) {
@@ -109,23 +107,28 @@ final class ExportsTest {
   /** See docs/library/recipes/README.md#timeouts. */
   @Test
   void everyTimeoutIsReportedAsInJavaUtilConcurrent() {
-    List<Method> waits =
+    List<JavaMethod> waits =
         promised()
-            .flatMap(type -> Stream.of(type.reflect().getDeclaredMethods()))
-            .filter(method -> Modifier.isPublic(method.getModifiers()))
-            .filter(method -> List.of(method.getParameterTypes()).contains(Duration.class))
-            .filter(method -> declares(method, InterruptedException.class))
+            .flatMap(type -> type.getMethods().stream())
+            .filter(method -> Exports.isVisible(method.getModifiers()))
+            .filter(method ->
+                method.getRawParameterTypes().stream()
+                    .anyMatch(type -> type.isEquivalentTo(Duration.class)))
+            .filter(method -> method.getThrowsClause().containsType(InterruptedException.class))
             .toList();
     assertThat(waits)
         .hasSizeGreaterThan(8)
         .allMatch(method ->
-            method.getReturnType() == boolean.class
-                || method.getAnnotatedReturnType().isAnnotationPresent(Nullable.class)
-                || declares(method, TimeoutException.class));
+            method.getRawReturnType().isEquivalentTo(boolean.class)
+                || mayReturnNull(method)
+                || method.getThrowsClause().containsType(TimeoutException.class));
   }
 
-  private static boolean declares(Method method, Class<?> exception) {
-    return List.of(method.getExceptionTypes()).contains(exception);
+  /** ArchUnit does not import annotations on types. */
+  private static boolean mayReturnNull(JavaMethod method) {
+    return Pattern.compile("@Nullable \\S+ " + method.getName() + "\\([^)]*Duration ")
+        .matcher(source(method.getOwner()))
+        .find();
   }
 
   private static Stream<JavaClass> promised() {
