@@ -190,9 +190,9 @@ class RecipePagesTest {
 
     try (Delivery<String> order = orders.receive(Duration.ofSeconds(30))) {
       if (order != null) {
-        balsa.transaction(tx -> {
+        balsa.runInTransaction(tx -> {
           tx.done(order); // both happen, or neither
-          return shipped.within(tx).add(order.value());
+          shipped.within(tx).add(order.value());
         });
       }
     }
