@@ -360,9 +360,9 @@ public interface DistributedMap<K, V> {
    * <p>If the listener throws, the exception is logged, and the listener is called again with the
    * latest state: after the next change, or a pause that grows from 0.1 to 10 seconds. An entry
    * that cannot be decoded is logged as an error and left out. If this instance may not read the
-   * map, or the map exceeds 32 MiB, {@link Subscription#terminated} fails with a {@link
-   * RejectedException}, which is also logged. Closing the subscription or this instance waits up to
-   * one second for a running call, unless the listener itself closes it.
+   * map, or the map exceeds 32 MiB or the budget of a read, {@link Subscription#terminated} fails
+   * with a {@link RejectedException}, which is also logged. Closing the subscription or this
+   * instance waits up to one second for a running call, unless the listener itself closes it.
    *
    * <p>Each subscription keeps the whole map in memory, both encoded and decoded. It decodes only
    * the entries that have changed, so successive states share their keys and values, which you must

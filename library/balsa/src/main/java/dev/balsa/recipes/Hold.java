@@ -5,8 +5,8 @@ import dev.balsa.exception.LockLostException;
 /**
  * Represents ownership of a lock, of permits, of a queue element or of an election's leadership. A
  * hold ends when it is closed or lost. It is lost if the lease of its member or client expires,
- * that instance stops or can no longer watch the key, or another client deletes the key. A lost
- * hold is never regained.
+ * that instance stops or can no longer watch the key, another client deletes the key, or the
+ * cluster is restored from a backup. A lost hold is never regained.
  *
  * <p>A thread can be paused between {@link #isHeld} and its next instruction, and lose the hold
  * meanwhile. Guard data in Balsa with {@link Transaction#require}, and other resources with the

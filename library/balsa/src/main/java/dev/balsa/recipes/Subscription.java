@@ -26,7 +26,10 @@ public interface Subscription extends AutoCloseable {
    */
   CompletableFuture<@Nullable Void> terminated();
 
-  /** Removes the listener, without waiting for a call in progress. Idempotent. */
+  /**
+   * Removes the listener. It does not wait for a call in progress, except as specified by {@link
+   * DistributedMap#follow}. Idempotent.
+   */
   @Override
   void close();
 }
