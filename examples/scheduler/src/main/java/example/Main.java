@@ -2,6 +2,7 @@ package example;
 
 import dev.balsa.Balsa;
 import dev.balsa.exception.RequestFailedException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Scanner;
@@ -36,7 +37,7 @@ public final class Main {
   }
 
   private static void submitInput(Balsa balsa) {
-    for (Scanner input = new Scanner(System.in); input.hasNextLine(); ) {
+    for (Scanner input = new Scanner(System.in, StandardCharsets.UTF_8); input.hasNextLine(); ) {
       String job = input.nextLine();
       try {
         Scheduler.submit(balsa, job);

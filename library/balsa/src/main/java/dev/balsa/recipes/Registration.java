@@ -13,6 +13,13 @@ import org.jspecify.annotations.Nullable;
  * writes its own value again. A key has one owner at a time. While the key belongs to another
  * registration, of any instance, or has a time to live, this registration waits for it to go.
  *
+ * {@snippet :
+ * DistributedMap<String, String> services = balsa.map("services", String.class);
+ * try (Registration<String> registration = services.register("billing-1", "starting")) {
+ *   registration.set("10.0.0.7:8080");
+ * }
+ * }
+ *
  * <p>Instances are thread-safe.
  *
  * <p>Applications must not implement this interface; a release may add methods.

@@ -64,6 +64,7 @@ final class SnippetsTest {
         DistributedMap<String, Order> orders;
         DistributedDeque<String> jobs;
         Map<String, Long> index;
+        dev.balsa.recipes.Registration<String> registration;
         InetSocketAddress clients;
         Path certificate, key, trustedCa;
         RaftNode node;

@@ -88,7 +88,7 @@ final class RegisteredKey {
     Supplier<Response> response = send(when(has(lease), DeleteRangeRequest.of(key)));
     return () -> {
       try {
-        response.get();
+        var unused = response.get();
       } catch (RuntimeException failure) {
         // A lease that is no longer renewed takes the key with it.
         if (lease.isValid()) {
@@ -141,11 +141,12 @@ final class RegisteredKey {
           send(when(Compare.unchanged(key, obsoleteRevision), DeleteRangeRequest.of(key)));
       obsoleteRevision = 0;
       return () -> {
-        deletion.get();
+        var unusedResponse = deletion.get();
         var unused = map.schedule(this);
       };
     }
-    RangeRequest read = RangeRequest.of(key).withoutValues();
+    // The value is not needed, but etcd may omit the lease from a read without values.
+    RangeRequest read = RangeRequest.of(key);
     Supplier<Response> creation =
         send(new TxnRequest(List.of(Compare.absent(key)), List.of(put), List.of(read)));
     return () -> onCreation(owner, lease, lease.use(creation).as(TxnResponse.class));

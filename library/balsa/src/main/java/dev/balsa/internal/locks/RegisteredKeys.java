@@ -122,7 +122,9 @@ public final class RegisteredKeys extends KeyMirror {
   @Override
   void onReset() {
     if (hasLoaded) {
-      keys.values().forEach(this::schedule);
+      for (RegisteredKey key : keys.values()) {
+        var unused = schedule(key);
+      }
     }
     hasLoaded = true;
   }

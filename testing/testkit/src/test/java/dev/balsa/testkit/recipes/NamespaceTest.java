@@ -50,8 +50,10 @@ class NamespaceTest {
   private static <S> S first(Balsa balsa, Function<Consumer<S>, Subscription> follow) {
     // Waiting for a future that Balsa has created lets the simulated time pass.
     CompletableFuture<S> state = balsa.async(() -> true).newIncompleteFuture();
-    follow.apply(state::complete);
-    return state.join();
+    Subscription subscription = follow.apply(state::complete);
+    try (subscription) {
+      return state.join();
+    }
   }
 
   @Test

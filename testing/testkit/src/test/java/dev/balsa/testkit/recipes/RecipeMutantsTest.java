@@ -106,6 +106,27 @@ class RecipeMutantsTest {
               "HoldSeedsTest.election",
               "callbacks alternate"),
           new Bug(
+              "a registration replaces an entry with a lease",
+              HOLDS + "RegisteredKey",
+              "pair.lease() == 0 || pair.lease() == lease.id()",
+              "true",
+              "StateSeedsTest.keyHasOneOwnerAndEveryOwnerHasItsTurn",
+              "earlier owners have lost the key"),
+          new Bug(
+              "a registration waits for its own leftover key",
+              HOLDS + "RegisteredKey",
+              "pair.lease() == 0 || pair.lease() == lease.id()",
+              "pair.lease() == 0",
+              "StateSeedsTest.keyHasOneOwnerAndEveryOwnerHasItsTurn",
+              "every waiter is served"),
+          new Bug(
+              "a follower keeps deleted keys after a reload",
+              HOLDS + "StateFollower",
+              "changes.take(elements::clear)",
+              "changes.take(() -> {})",
+              "StateSeedsTest.followersGetWholeRevisionsInOrderAndTheLastOne",
+              "a state is one whole revision"),
+          new Bug(
               "a dead party counts",
               HOLDS + "BarrierParties",
               "!unconfirmed.isEmpty() ||",
