@@ -56,7 +56,7 @@ class ClientPortTest extends ContractSuite {
   void userNeedsOnlyPermissionsOnItsOwnKeys() throws Exception {
     InetSocketAddress port = openPort(startMembers(1).getFirst());
     enableAuthentication(
-        port, "/lease/", "/counter/a", "/queue/a/", "/lock/a/", "/map/a/", "/machine/Ledger");
+        port, "/lease/", "/counter/a", "/queue/a/", "/lock/a/", "a/", "/machine/Ledger");
     try (Balsa ann = client(List.of(port)).credentials("ann", PASSWORD).connect()) {
       assertThat(ann.counter("a").addAndGet(1)).isEqualTo(1);
       assertRejected(Reason.PERMISSION_DENIED, () -> ann.counter("b").add(1));
