@@ -14,7 +14,8 @@
   <description>The etcd-compatible server: gRPC, JSON gateway, health, metrics and events.</description>
 
   <properties>
-    <maven.compiler.release>25</maven.compiler.release>
+    <!-- The tests use balsa-faults, which requires Java 25. -->
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <!-- Netty returns a future for each write, but also reports failures through its pipeline. -->
     <errorprone.module.args>-Xep:FutureReturnValueIgnored:OFF</errorprone.module.args>
   </properties>

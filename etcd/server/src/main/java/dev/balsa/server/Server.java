@@ -308,7 +308,7 @@ public final class Server implements AutoCloseable {
     RaftNode node = member.raftNode();
     boolean transferred =
         node.transferBeforeClose()
-            .handle((leader, _) -> leader != null)
+            .handle((leader, failure) -> leader != null)
             .completeOnTimeout(
                 false,
                 node.settings().limits().timeouts().transferTimeoutMillis(),

@@ -67,12 +67,13 @@ public final class AdminService {
     methods.add(
         "Admin/Status",
         MemberStatusRequest.getDefaultInstance(),
-        (call, _) -> call.respond(StatusMessages.status(member, watches.watcherCount())));
-    methods.add("Admin/Explain", ExplainRequest.getDefaultInstance(), (call, _) -> explain(call));
+        (call, request) -> call.respond(StatusMessages.status(member, watches.watcherCount())));
+    methods.add(
+        "Admin/Explain", ExplainRequest.getDefaultInstance(), (call, request) -> explain(call));
     methods.add(
         "Admin/Members",
         MembersRequest.getDefaultInstance(),
-        (call, _) ->
+        (call, request) ->
             call.respond(
                 StatusMessages.membership(member.node().status().members(), member.ids())));
     methods.add("Admin/AddMember", AddMemberRequest.getDefaultInstance(), this::add);
@@ -86,7 +87,7 @@ public final class AdminService {
     methods.add(
         "Admin/TakeSnapshot",
         TakeSnapshotRequest.getDefaultInstance(),
-        (call, _) -> snapshot(call));
+        (call, request) -> snapshot(call));
     methods.add("Admin/Events", EventsRequest.getDefaultInstance(), this::events);
   }
 
@@ -140,7 +141,7 @@ public final class AdminService {
         leader -> call.respond(TransferLeadershipResponse.newBuilder().setLeader(leader).build());
     if (to > 0) {
       var transfer = new ClusterChange(Kind.TRANSFER_LEADERSHIP, to, List.of());
-      cluster.changes().make(call, transfer, _ -> respond.accept(to));
+      cluster.changes().make(call, transfer, ignored -> respond.accept(to));
     } else if (call.propose()) {
       call.when(member.node().transferLeadership(to), respond);
     }

@@ -85,8 +85,8 @@ public final class MaintenanceService {
       // The time to write a snapshot depends on the size of the store.
       call.clearTimeout();
       call.when(
-          member.node().reclaimSpace().thenCompose(_ -> awaitSpace(SPACE_POLLS_MAX)),
-          _ -> call.respond(DefragmentResponse.getDefaultInstance()));
+          member.node().reclaimSpace().thenCompose(ignored -> awaitSpace(SPACE_POLLS_MAX)),
+          ignored -> call.respond(DefragmentResponse.getDefaultInstance()));
     }
   }
 

@@ -108,7 +108,7 @@ public final class AuditLog implements NodeObserver, CommandObserver {
       loggedIndex = stored <= recoveredIndex ? stored : 0;
       SnapshotMeta snapshot = started.recovered().snapshot();
       level = snapshot == null ? ClusterLevel.FIRST : snapshot.configuration().level();
-    } else if (event instanceof NodeEvent.Applied(Entry entry, Bytes _)
+    } else if (event instanceof NodeEvent.Applied(Entry entry, Bytes result)
         && entry.kind() == EntryKind.CONFIGURATION) {
       applied(entry.index(), entry.configuration());
     } else if (event instanceof NodeEvent.Restored(SnapshotMeta meta)) {
@@ -190,22 +190,21 @@ public final class AuditLog implements NodeObserver, CommandObserver {
   private static @Nullable String operation(Request request, boolean changesKeys) {
     boolean logged =
         switch (request) {
-          case AuthRequest.TokenRenew _ -> false;
+          case AuthRequest.TokenRenew ignored -> false;
           case AlarmRequest alarm -> alarm.action() != AlarmRequest.Action.GET;
-          case AuthRequest _,
-              LeaseGrantRequest _,
-              LeaseRevokeRequest _,
-              CompactionRequest _,
-              RestoreRequest _ ->
-              true;
+          case AuthRequest ignored -> true;
+          case LeaseGrantRequest ignored -> true;
+          case LeaseRevokeRequest ignored -> true;
+          case CompactionRequest ignored -> true;
+          case RestoreRequest ignored -> true;
           default -> changesKeys;
         };
     if (!logged) {
       return null;
     }
     return switch (request) {
-      case PutRequest _ -> "put";
-      case AuthRequest _ -> "auth-" + words(request.getClass().getSimpleName());
+      case PutRequest ignored -> "put";
+      case AuthRequest ignored -> "auth-" + words(request.getClass().getSimpleName());
       default -> words(request.getClass().getSimpleName().replace("Request", ""));
     };
   }
@@ -219,7 +218,7 @@ public final class AuditLog implements NodeObserver, CommandObserver {
       case PutRequest put when put.lease() != 0 -> line.text("lease", id(put.lease()));
       case DeleteRangeRequest delete when !delete.rangeEnd().isEmpty() ->
           range(line, delete.key(), delete.rangeEnd());
-      case LeaseGrantRequest _ when response instanceof LeaseGrantResponse granted ->
+      case LeaseGrantRequest ignored when response instanceof LeaseGrantResponse granted ->
           line.text("lease", id(granted.id())).number("ttl", granted.ttlSeconds());
       case LeaseRevokeRequest revoke -> line.text("lease", id(revoke.id()));
       case CompactionRequest compaction -> line.number("compacted", compaction.revision());
@@ -263,7 +262,8 @@ public final class AuditLog implements NodeObserver, CommandObserver {
             Token token = view.auth().token(hash);
             yield token == null ? "" : token.user();
           }
-          case Caller.Trusted _, Caller.Anonymous _ -> "";
+          case Caller.Trusted ignored -> "";
+          case Caller.Anonymous ignored -> "";
         };
     if (!user.isEmpty()) {
       line.text("user", user);

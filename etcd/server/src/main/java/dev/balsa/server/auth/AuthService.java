@@ -377,7 +377,7 @@ public final class AuthService implements AutoCloseable {
     reads.respond(
         call,
         false,
-        (view, _) -> {
+        (view, budget) -> {
           BlockingGuard.check();
           return LazyMessage.of(response.apply(view.auth(), store.header(view.revision())).build());
         });

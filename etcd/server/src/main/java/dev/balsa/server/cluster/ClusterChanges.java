@@ -122,7 +122,7 @@ public final class ClusterChanges {
 
   private static <T> void whenDone(
       Call call, boolean isEtcd, CompletableFuture<T> future, Consumer<T> then) {
-    var _ =
+    var unused =
         future.whenCompleteAsync(
             (result, thrown) -> {
               switch (thrown instanceof CompletionException ? thrown.getCause() : thrown) {

@@ -49,7 +49,7 @@ public final class ClusterService {
     this.member = member;
     this.store = store;
     this.changes = new ClusterChanges(member, store, learnersMax, tracker);
-    this.peers = member.calls().apply((_, request) -> describeCluster(request));
+    this.peers = member.calls().apply((caller, request) -> describeCluster(request));
   }
 
   private CompletableFuture<Bytes> describeCluster(Bytes request) {

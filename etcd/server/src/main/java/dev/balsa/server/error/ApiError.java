@@ -68,10 +68,14 @@ public record ApiError(
       case RequestException.NotDone notDone -> of(notDone);
       case RequestException.Unknown unknown -> timedOut();
       case TimeoutException late -> timedOut();
-      case CorruptFileException _, DeletedFileException _ ->
-          of(UNAVAILABLE, "balsa: " + failure.getMessage() + "; retry, or use another member");
+      case CorruptFileException corrupt -> unreadable(corrupt);
+      case DeletedFileException deleted -> unreadable(deleted);
       default -> of(INTERNAL, "balsa: internal error: " + failure);
     };
+  }
+
+  private static ApiError unreadable(Throwable failure) {
+    return of(UNAVAILABLE, "balsa: " + failure.getMessage() + "; retry, or use another member");
   }
 
   private static ApiError of(RequestException.NotDone notDone) {

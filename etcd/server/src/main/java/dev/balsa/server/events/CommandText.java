@@ -50,7 +50,9 @@ public final class CommandText {
       switch (SessionCommand.decode(command)) {
         case SessionCommand.Plain plain -> describe(plain.command(), fields);
         case SessionCommand.Numbered numbered -> describe(numbered.command(), fields);
-        case SessionCommand.Open _, SessionCommand.Close _, SessionCommand.KeepAlive _ -> {}
+        case SessionCommand.Open ignored -> {}
+        case SessionCommand.Close ignored -> {}
+        case SessionCommand.KeepAlive ignored -> {}
       }
     } catch (IllegalArgumentException foreign) {
       fields.put("unreadable", PythonJson.quote(base64(command)));
@@ -74,13 +76,13 @@ public final class CommandText {
     }
     return switch (request(command)) {
       case null -> "(session)";
-      case TickRequest _ -> "(lease tick)";
-      case LeaseGrantRequest _ -> "(lease grant)";
-      case LeaseRenewRequest _ -> "(lease renewal)";
-      case LeaseRevokeRequest _ -> "(lease revocation)";
-      case CompactionRequest _ -> "(compaction)";
-      case AuthRequest _ -> "(authentication)";
-      case ControlRequest _ -> "(maintenance)";
+      case TickRequest ignored -> "(lease tick)";
+      case LeaseGrantRequest ignored -> "(lease grant)";
+      case LeaseRenewRequest ignored -> "(lease renewal)";
+      case LeaseRevokeRequest ignored -> "(lease revocation)";
+      case CompactionRequest ignored -> "(compaction)";
+      case AuthRequest ignored -> "(authentication)";
+      case ControlRequest ignored -> "(maintenance)";
       default -> "(read)";
     };
   }
@@ -107,7 +109,9 @@ public final class CommandText {
     return switch (SessionCommand.decode(command)) {
       case SessionCommand.Plain plain -> Commands.decode(plain.command()).request();
       case SessionCommand.Numbered numbered -> Commands.decode(numbered.command()).request();
-      case SessionCommand.Open _, SessionCommand.Close _, SessionCommand.KeepAlive _ -> null;
+      case SessionCommand.Open ignored -> null;
+      case SessionCommand.Close ignored -> null;
+      case SessionCommand.KeepAlive ignored -> null;
     };
   }
 

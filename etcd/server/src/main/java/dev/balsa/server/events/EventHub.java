@@ -112,7 +112,7 @@ public final class EventHub implements NodeObserver {
   }
 
   synchronized void unsubscribe(Runnable wake, boolean withHeartbeats) {
-    readers.computeIfPresent(wake, (_, count) -> count == 1 ? null : count - 1);
+    readers.computeIfPresent(wake, (reader, count) -> count == 1 ? null : count - 1);
     heartbeatReaders -= withHeartbeats ? 1 : 0;
   }
 

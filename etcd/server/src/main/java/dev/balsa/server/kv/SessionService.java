@@ -60,7 +60,8 @@ public final class SessionService {
   }
 
   public void addTo(MethodTable methods) {
-    methods.add("Session/Open", OpenSessionRequest.getDefaultInstance(), (call, _) -> open(call));
+    methods.add(
+        "Session/Open", OpenSessionRequest.getDefaultInstance(), (call, request) -> open(call));
     methods.add("Session/Execute", ExecuteRequest.getDefaultInstance(), this::execute);
     methods.add("Session/KeepAlive", KeepSessionAliveRequest.getDefaultInstance(), this::keepAlive);
     methods.add(

@@ -74,7 +74,8 @@ public final class LeaseService {
     methods.add(
         "Lease/LeaseLeases",
         LeaseLeasesRequest.getDefaultInstance(),
-        (call, _) -> reads.respond(call, false, (view, budget) -> leases(call, view, budget)));
+        (call, request) ->
+            reads.respond(call, false, (view, budget) -> leases(call, view, budget)));
   }
 
   private void grant(Call call, LeaseGrantRequest request) {

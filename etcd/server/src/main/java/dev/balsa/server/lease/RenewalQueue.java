@@ -56,7 +56,7 @@ final class RenewalQueue {
   private final Executor loop;
   private final Executor afterPause;
   private final int idsMax;
-  private final WeightedFairQueue<Renewal> waiting = new WeightedFairQueue<>(_ -> 1);
+  private final WeightedFairQueue<Renewal> waiting = new WeightedFairQueue<>(ignored -> 1);
   private boolean busy;
   private int entriesInFlight;
 
@@ -102,7 +102,7 @@ final class RenewalQueue {
       if (next == null) {
         break;
       }
-      entries.computeIfAbsent(next.caller, _ -> new ArrayList<>()).add(next);
+      entries.computeIfAbsent(next.caller, ignored -> new ArrayList<>()).add(next);
     }
     entriesInFlight = entries.size();
     busy = entriesInFlight > 0;
@@ -113,9 +113,9 @@ final class RenewalQueue {
   private void propose(Caller caller, List<Renewal> renewals, Executor next) {
     LeaseRenewRequest request =
         new LeaseRenewRequest(renewals.stream().map(renewal -> renewal.id).toList());
-    var _ =
+    var unused =
         CompletableFuture.completedFuture(request)
-            .thenCompose(_ -> proposer.apply(request, caller))
+            .thenCompose(ignored -> proposer.apply(request, caller))
             .exceptionallyComposeAsync(failure -> retry(request, caller, failure), loop)
             .thenApply(response -> response.as(LeaseRenewResponse.class))
             .whenCompleteAsync(

@@ -121,7 +121,7 @@ public final class WeightedFairQueue<T> {
   private void schedule(Flow<T> flow, double start) {
     if (flow.items.isEmpty()) {
       flows.remove(flow.key);
-      flowsByClient.computeIfPresent(flow.client, (_, count) -> count > 1 ? count - 1 : null);
+      flowsByClient.computeIfPresent(flow.client, (client, count) -> count > 1 ? count - 1 : null);
       virtualTime = flows.isEmpty() ? 0 : virtualTime;
     } else {
       flow.cost = cost.applyAsLong(flow.items.getFirst());

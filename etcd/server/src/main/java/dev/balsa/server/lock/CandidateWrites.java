@@ -191,10 +191,10 @@ final class CandidateWrites implements AutoCloseable {
 
   private void delete(Withdrawal withdrawal, int delayMillis) {
     Executor later = CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS);
-    var _ =
+    var unused =
         CompletableFuture.completedFuture(withdrawal.request())
             .thenComposeAsync(propose, later)
-            .whenComplete((_, failure) -> deleted(withdrawal, failure == null));
+            .whenComplete((response, failure) -> deleted(withdrawal, failure == null));
   }
 
   private synchronized void deleted(Withdrawal withdrawal, boolean hasResponse) {

@@ -139,7 +139,7 @@ public final class MemoryBudget {
     if (granted != null) {
       reservation.pending = new Reservation.Pending(bytes, granted, nanoClock.getAsLong());
       SequencedSet<Reservation> queue =
-          account.waiting.computeIfAbsent(reservation.use, _ -> new LinkedHashSet<>());
+          account.waiting.computeIfAbsent(reservation.use, ignored -> new LinkedHashSet<>());
       if (reservation.bytes > 0) {
         // The others may be waiting for the memory that it holds.
         queue.addFirst(reservation);
@@ -266,7 +266,8 @@ public final class MemoryBudget {
     MemoryAccount account = reservation.account;
     account.client.heldByWaiting.add(reservation.use, -reservation.bytes);
     account.waiting.computeIfPresent(
-        reservation.use, (_, queue) -> queue.remove(reservation) && queue.isEmpty() ? null : queue);
+        reservation.use,
+        (use, queue) -> queue.remove(reservation) && queue.isEmpty() ? null : queue);
     if (account.waiting.isEmpty()) {
       account.client.waiting.remove(account);
       waitingAccounts--;

@@ -55,7 +55,7 @@ public final class WarningLog implements Interceptor, AutoCloseable {
     this.store = store;
     this.clientCertificates = clientCertificates;
     this.slowRequestNanos = TimeUnit.NANOSECONDS.convert(slowRequestThreshold);
-    var _ =
+    var unused =
         timer.scheduleWithFixedDelay(this::read, PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
   }
 

@@ -39,12 +39,14 @@ public final class SnapshotService {
         (call, request) -> {
           call.clearTimeout();
           reads.respond(
-              call, true, (view, _) -> LazyMessage.of(hashKv(call, view, request.getRevision())));
+              call,
+              true,
+              (view, budget) -> LazyMessage.of(hashKv(call, view, request.getRevision())));
         });
     methods.add(
         "Maintenance/Snapshot",
         SnapshotRequest.getDefaultInstance(),
-        (call, request) -> reads.stream(call, true, (view, _) -> snapshot(call, view)));
+        (call, request) -> reads.stream(call, true, (view, budget) -> snapshot(call, view)));
   }
 
   /**

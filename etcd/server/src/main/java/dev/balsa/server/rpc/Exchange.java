@@ -118,7 +118,7 @@ public abstract class Exchange {
     }
     if (hasProgressed) {
       hasProgressed = false;
-      var _ = executor.schedule(this::expire, PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
+      var unused = executor.schedule(this::expire, PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
     } else {
       respond(ApiError.timedOut());
     }

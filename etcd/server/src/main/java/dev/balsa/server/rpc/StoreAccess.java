@@ -134,7 +134,7 @@ public final class StoreAccess {
   public void write(Call call, Request request, Consumer<Delivery> then) {
     Consumer<ResponseOp> small = response -> then.accept(new Delivery(response, 0, null));
     if (request instanceof PutRequest put && !put.prevKv()) {
-      var _ = propose(call, request, ResponseOp.class, small);
+      var unused = propose(call, request, ResponseOp.class, small);
       return;
     }
     // All IDs encode to the same length, so that the size of an entry is not random.
@@ -152,10 +152,10 @@ public final class StoreAccess {
             complete(call, Commands.decodeResponse(result), ResponseOp.class, small);
           }
         };
-    var _ =
+    var unused =
         admission
             .write(call, command, request, () -> start(call, command, respond))
-            .whenComplete((_, _) -> waiter.close());
+            .whenComplete((response, failure) -> waiter.close());
   }
 
   /**
@@ -176,7 +176,7 @@ public final class StoreAccess {
    */
   public void keepAlive(Call call, Bytes command, Consumer<Bytes> then) {
     reserve.chargeWrite(call, command);
-    var _ = admission.prioritized(call, command, () -> start(call, command, then));
+    var unused = admission.prioritized(call, command, () -> start(call, command, then));
   }
 
   private CompletableFuture<Bytes> start(Call call, Bytes command, Consumer<Bytes> then) {
@@ -339,7 +339,7 @@ public final class StoreAccess {
    */
   public void access(
       Call call, Caller caller, Consumer<Access> rule, Consumer<AccessDecision> then) {
-    Consumer<AccessDecision> recheck = _ -> latestAccess(call, caller, rule, then);
+    Consumer<AccessDecision> recheck = ignored -> latestAccess(call, caller, rule, then);
     Consumer<AccessDecision> decide =
         local -> (local.rejection() == null ? then : recheck).accept(local);
     readers.read(

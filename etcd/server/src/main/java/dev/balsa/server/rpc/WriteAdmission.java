@@ -103,7 +103,7 @@ final class WriteAdmission {
   private static CompletableFuture<Bytes> start(
       WriteWindow window, long cost, Supplier<CompletableFuture<Bytes>> propose) {
     CompletableFuture<Bytes> result = propose.get();
-    var _ = result.whenComplete((_, _) -> window.release(cost));
+    var unused = result.whenComplete((response, failure) -> window.release(cost));
     return result;
   }
 

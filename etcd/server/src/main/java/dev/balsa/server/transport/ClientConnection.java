@@ -309,7 +309,8 @@ final class ClientConnection extends ChannelDuplexHandler {
     updateReading();
     if (backlog > 0 && !sampling) {
       sampling = true;
-      var _ = channel.eventLoop().schedule(this::sampleAgain, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
+      var unused =
+          channel.eventLoop().schedule(this::sampleAgain, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 

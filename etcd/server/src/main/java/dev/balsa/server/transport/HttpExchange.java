@@ -293,7 +293,9 @@ public final class HttpExchange extends Exchange {
     context.channel().closeFuture().removeListener(onDisconnect);
     if (socket != null) {
       socket.send(last.content());
-      socket.close(WebSocketCloseStatus.NORMAL_CLOSURE).addListener(_ -> endListener.accept(code));
+      socket
+          .close(WebSocketCloseStatus.NORMAL_CLOSURE)
+          .addListener(ignored -> endListener.accept(code));
       return;
     }
     context

@@ -114,7 +114,7 @@ final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
         ctx.read();
       }
       Runnable again = () -> serveWhenAdmitted(ctx, waitedMillis + POLL_MILLIS);
-      var _ = ctx.executor().schedule(again, POLL_MILLIS, TimeUnit.MILLISECONDS);
+      var unused = ctx.executor().schedule(again, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
