@@ -23,6 +23,13 @@
       <artifactId>grpc-netty</artifactId>
       <version>${version.grpc}</version>
     </dependency>
+    <!-- Only for compiling. Applications get the version that matches their grpc-netty. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-core</artifactId>
+      <version>${version.grpc}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- Applications get the current version unless they choose another. The oldest one needs sun.misc.Unsafe. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>

@@ -20,6 +20,7 @@ import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.Transaction;
 import dev.balsa.telemetry.RequestObserver;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -48,8 +49,7 @@ import org.jspecify.annotations.Nullable;
 public interface Balsa extends AutoCloseable {
   /** {@return a new builder for a member that runs in this process} */
   static MemberBuilder builder() {
-    return ServiceLoader.load(MemberBuilder.class, Balsa.class.getClassLoader())
-        .findFirst()
+    return provider(MemberBuilder.class, "dev.balsa.internal.member.EmbeddedMemberBuilder")
         .orElseThrow();
   }
 
@@ -75,13 +75,27 @@ public interface Balsa extends AutoCloseable {
    * @throws IllegalStateException if the artifact {@code dev.balsa:balsa-client} is missing
    */
   static ClientBuilder client(String... endpoints) {
-    return ServiceLoader.load(ClientBuilder.class, Balsa.class.getClassLoader())
-        .findFirst()
+    return provider(ClientBuilder.class, "dev.balsa.internal.grpc.GrpcClientBuilder")
         .orElseThrow(() ->
             new IllegalStateException(
                 "connecting to a cluster requires the artifact dev.balsa:balsa-client;"
                     + " add it to the application's dependencies"))
         .endpoints(endpoints);
+  }
+
+  /** Finds a service provider, by its class name if a fat jar has lost the service file. */
+  private static <T> Optional<T> provider(Class<T> service, String className) {
+    Optional<T> listed = ServiceLoader.load(service, Balsa.class.getClassLoader()).findFirst();
+    try {
+      return listed.isPresent()
+          ? listed
+          : Optional.of(
+              Class.forName(className).asSubclass(service).getConstructor().newInstance());
+    } catch (ClassNotFoundException absent) {
+      return Optional.empty();
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("cannot create " + className, e);
+    }
   }
 
   /**

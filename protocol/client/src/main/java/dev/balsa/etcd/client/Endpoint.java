@@ -3,9 +3,11 @@ package dev.balsa.etcd.client;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
+import io.grpc.LoadBalancerRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.internal.PickFirstLoadBalancerProvider;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
@@ -37,6 +39,14 @@ final class Endpoint implements AutoCloseable {
           "loadBalancingConfig", List.of(Map.of("pick_first", Map.of("shuffleAddressList", true))));
 
   private static final int WINDOW_BYTES = 1 << 20;
+
+  static {
+    // Two of gRPC's jars have a service file for load balancers. A fat jar may keep the wrong one.
+    LoadBalancerRegistry balancers = LoadBalancerRegistry.getDefaultRegistry();
+    if (balancers.getProvider("pick_first") == null) {
+      balancers.register(new PickFirstLoadBalancerProvider());
+    }
+  }
 
   private final String name;
   private final ManagedChannel channel;
