@@ -4,6 +4,7 @@ import dev.balsa.exception.BalsaStartException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,7 +97,7 @@ public interface MemberBuilder {
 
   /**
    * Enables mutual TLS between members. The files may be replaced while the member runs. Without
-   * this or {@link #insecurePlaintext}, a member only listens on a loopback address.
+   * TLS or {@link #insecurePlaintext}, a member only listens on a loopback address.
    *
    * @param certificate a PEM certificate that names this member and its cluster, as created by
    *     {@code balsa cert}
@@ -105,6 +106,18 @@ public interface MemberBuilder {
    * @return this builder
    */
   MemberBuilder tls(Path certificate, Path key, Path trustedCa);
+
+  /**
+   * Enables mutual TLS between members with the application's own context, instead of PEM files.
+   * Its trust manager verifies the certificates of the other members, and the member then checks
+   * that each certificate names the peer and this cluster.
+   *
+   * @param context an initialized context that supports TLS 1.3. Its key manager has a certificate
+   *     that names this member and its cluster, and may renew it. Its trust manager should trust
+   *     only the authorities that sign the members' certificates
+   * @return this builder
+   */
+  MemberBuilder sslContext(SSLContext context);
 
   /**
    * Allows unencrypted, unauthenticated connections between hosts. Anyone who can reach the peer

@@ -121,7 +121,7 @@ public final class ServerFlags {
     Security security = kinds.iterator().next();
     if (security instanceof Security.Tls tls) {
       // Load the files now, so that a problem with them is not reported as unresponsive peers.
-      TlsSockets.forMember(tls.files()).close();
+      TlsSockets.forMember(tls.source()).close();
     } else if (flags.has(Flag.PEER_CERT_FILE) || flags.isOn(Flag.PEER_AUTO_TLS)) {
       // As in etcd, these flags let a member with an http URL reach members with https URLs.
       return new Security.OptionalTls(TlsFlags.PEER.files(flags, urls, ServerLog::warn));

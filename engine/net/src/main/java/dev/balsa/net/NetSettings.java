@@ -54,7 +54,7 @@ public record NetSettings(
     }
     security.check(bind, "peers");
     if (security instanceof Security.Tls tls && tls.identifiesMembers()) {
-      if (tls.files().trusted() == null) {
+      if (!tls.source().requiresCertificate()) {
         throw new IllegalArgumentException(
             "peer TLS requires the CA that issues the members' certificates; specify a "
                 + "trusted CA file");

@@ -2,6 +2,7 @@ package dev.balsa.net;
 
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TlsRules;
+import dev.balsa.net.tls.TlsSource;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 
@@ -16,9 +17,9 @@ public sealed interface Security {
   /**
    * Authentication with TLS certificates.
    *
-   * @param files the certificate files
+   * @param source the certificate files, or the application's context
    */
-  record Tls(TlsFiles files) implements Security {}
+  record Tls(TlsSource source) implements Security {}
 
   /**
    * Plaintext without authentication, but TLS with the peers that use it, so that a running cluster
@@ -48,6 +49,6 @@ public sealed interface Security {
    * another.
    */
   default boolean identifiesMembers() {
-    return this instanceof Tls tls && tls.files().rules().peerName() == TlsRules.PeerName.MEMBER;
+    return this instanceof Tls tls && tls.source().rules().peerName() == TlsRules.PeerName.MEMBER;
   }
 }

@@ -185,7 +185,7 @@ public final class ApiServer implements AutoCloseable {
   }
 
   private static boolean requiresCertificate(Security security) {
-    return security instanceof Security.Tls tls && tls.files().trusted() != null;
+    return security instanceof Security.Tls tls && tls.source().requiresCertificate();
   }
 
   private Router router(Router.Scope scope) {
@@ -251,7 +251,7 @@ public final class ApiServer implements AutoCloseable {
     try {
       Certificates loaded =
           Certificates.load(
-              tls.files(),
+              tls.source(),
               null,
               new Certificates.Watcher() {
                 @Override

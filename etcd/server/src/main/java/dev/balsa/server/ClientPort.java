@@ -5,6 +5,7 @@ import dev.balsa.MemberStatus;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.net.Security;
+import dev.balsa.net.tls.TlsContext;
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.ServerSettings;
@@ -13,6 +14,7 @@ import dev.balsa.server.rpc.ServedMember;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import javax.net.ssl.SSLContext;
 
 /**
  * Serves an embedded member to clients, which can then use the cluster's data structures, locks and
@@ -86,6 +88,25 @@ public final class ClientPort implements AutoCloseable {
       BalsaMember member, InetSocketAddress address, Path certificate, Path key, Path trustedCa) {
     return new ClientPort(
         member, address, new Security.Tls(TlsFiles.of(certificate, key, trustedCa)));
+  }
+
+  /**
+   * Opens a port with mutual TLS and the application's own context, instead of PEM files. With
+   * etcd's authentication enabled, a client without a password is the user that its certificate
+   * names.
+   *
+   * @param member a running member
+   * @param address the address to listen on; port 0 selects a free port
+   * @param context an initialized context that supports TLS 1.3. Its key manager has the port's
+   *     certificate, and its trust manager must accept each client's certificate
+   * @return the open port
+   * @throws IllegalStateException if the member has stopped
+   * @throws UncheckedIOException if the port cannot be opened or the context has no valid
+   *     certificate
+   */
+  public static ClientPort openTls(
+      BalsaMember member, InetSocketAddress address, SSLContext context) {
+    return new ClientPort(member, address, new Security.Tls(new TlsContext(context)));
   }
 
   /**

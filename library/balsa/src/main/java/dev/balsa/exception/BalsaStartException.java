@@ -42,7 +42,7 @@ public final class BalsaStartException extends BalsaException {
      * has an {@code http} endpoint.
      */
     TLS_REQUIRED,
-    /** The certificate, key or CA file is missing or invalid. */
+    /** A certificate, key or CA is missing or invalid. */
     INVALID_CERTIFICATES,
     /** The starting thread was interrupted. Its interrupt status remains set. */
     INTERRUPTED,

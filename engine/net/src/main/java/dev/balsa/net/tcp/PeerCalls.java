@@ -85,7 +85,7 @@ public record PeerCalls(Security security, long caller, Build build) {
     // Set up TLS before connecting: in a new process, that can take longer than the handshake
     // timeout.
     try (Socket socket =
-        security instanceof Security.Tls tls ? TlsSockets.forMember(tls.files()) : new Socket()) {
+        security instanceof Security.Tls tls ? TlsSockets.forMember(tls.source()) : new Socket()) {
       connect(socket, host, port, timeoutMillis);
       CRC32C crc = new CRC32C();
       ByteBuf buffer = Unpooled.buffer();

@@ -103,7 +103,7 @@ final class CertificateContents {
       List<X509Certificate> cas =
           trusted == null ? List.of() : Pem.certificates(trusted, of(trusted));
       CurrentCertificates current =
-          new CurrentCertificates(listening, dialing, cas, trust(cas, clock), files.rules());
+          new CurrentCertificates(listening, dialing, cas, trust(cas, clock), files);
       String validityError = validityError(current, clock.instant());
       if (!validityError.isEmpty()
           && (!starting || files.rules().peerName() == TlsRules.PeerName.MEMBER)) {
@@ -125,6 +125,12 @@ final class CertificateContents {
     X509Certificate own = chain.getFirst();
     PrivateKey secret = Pem.key(key, of(key), own.getPublicKey());
     checkPair(own, secret, certificate, key);
+    checkName(certificate.toString(), own, name);
+    return new Own(chain, TlsSockets.keyManager(secret, chain));
+  }
+
+  static void checkName(String certificate, X509Certificate own, @Nullable String name)
+      throws CertificateFilesException {
     if (name != null && !CertificateNames.of(own).contains(name)) {
       throw new CertificateFilesException(
           certificate
@@ -134,7 +140,6 @@ final class CertificateContents {
               + name,
           null);
     }
-    return new Own(chain, TlsSockets.keyManager(secret, chain));
   }
 
   /** Returns whether the revocation list file, if any, still has these contents. */
@@ -149,17 +154,18 @@ final class CertificateContents {
 
   /** Returns why a local certificate is invalid at the given time, or an empty string. */
   String validityError(CurrentCertificates current, Instant now) {
-    String error = validityError(files.certificate(), current.own(), now);
+    String error = validityError(files.certificate().toString(), current.own(), now);
     return error.isEmpty()
-        ? validityError(files.dialingCertificate(), current.ownDialing(), now)
+        ? validityError(files.dialingCertificate().toString(), current.ownDialing(), now)
         : error;
   }
 
-  private static String validityError(Path file, X509Certificate own, Instant now) {
+  static String validityError(String certificate, X509Certificate own, Instant now) {
     Instant from = own.getNotBefore().toInstant();
     Instant until = own.getNotAfter().toInstant();
     return now.isBefore(from) || now.isAfter(until)
-        ? "%s is valid only from %s to %s; renew it or check the clock".formatted(file, from, until)
+        ? "%s is valid only from %s to %s; renew it or check the clock"
+            .formatted(certificate, from, until)
         : "";
   }
 

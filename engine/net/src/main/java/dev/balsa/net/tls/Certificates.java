@@ -1,6 +1,8 @@
 package dev.balsa.net.tls;
 
+import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -34,10 +36,28 @@ public final class Certificates implements AutoCloseable {
     void reloadFailed(String text);
   }
 
+  /**
+   * The result of the first load.
+   *
+   * @param contents null for a {@link TlsContext}
+   */
+  record Loaded(@Nullable CertificateContents contents, CurrentCertificates current) {
+    static Loaded from(TlsSource source, @Nullable String name, InstantSource clock)
+        throws CertificateFilesException {
+      return switch (source) {
+        case TlsContext context -> new Loaded(null, context.load(name, clock.instant()));
+        case TlsFiles files -> {
+          CertificateContents contents = CertificateContents.read(files);
+          yield new Loaded(contents, contents.load(name, clock, true));
+        }
+      };
+    }
+  }
+
   /** Default time that a handshake waits for the files to be read, in milliseconds. */
   public static final int DEFAULT_READ_TIMEOUT_MILLIS = 2_000;
 
-  private final TlsFiles files;
+  private final TlsSource source;
   private final @Nullable String name;
   private final Watcher watcher;
   private final int readTimeoutMillis;
@@ -56,24 +76,23 @@ public final class Certificates implements AutoCloseable {
   /** The pending reload that has not started yet, or null. */
   private @Nullable CompletableFuture<@Nullable Void> next;
 
-  private CertificateContents contents;
+  private @Nullable CertificateContents contents;
   private String lastError = "";
 
   private Certificates(
-      TlsFiles files,
+      TlsSource source,
       @Nullable String name,
       Watcher watcher,
       int readTimeoutMillis,
       InstantSource clock,
-      CertificateContents contents,
-      CurrentCertificates current) {
-    this.files = files;
+      Loaded loaded) {
+    this.source = source;
     this.name = name;
     this.watcher = watcher;
     this.readTimeoutMillis = readTimeoutMillis;
     this.clock = clock;
-    this.contents = contents;
-    this.current = current;
+    this.contents = loaded.contents();
+    this.current = loaded.current();
     this.reader =
         Executors.newSingleThreadExecutor(task -> {
           Thread thread = new Thread(task, "balsa-certificates");
@@ -88,29 +107,30 @@ public final class Certificates implements AutoCloseable {
    * @param name a URI required in the local certificate, or null for any
    * @throws CertificateFilesException if the files cannot be used
    */
-  public static Certificates load(TlsFiles files, @Nullable String name, Watcher watcher)
+  public static Certificates load(TlsSource source, @Nullable String name, Watcher watcher)
       throws CertificateFilesException {
-    return load(files, name, watcher, DEFAULT_READ_TIMEOUT_MILLIS);
+    return load(source, name, watcher, DEFAULT_READ_TIMEOUT_MILLIS);
   }
 
-  /** Like {@link #load(TlsFiles, String, Watcher)}, with the given timeout for {@link #refresh}. */
+  /**
+   * Like {@link #load(TlsSource, String, Watcher)}, with the given timeout for {@link #refresh}.
+   */
   public static Certificates load(
-      TlsFiles files, @Nullable String name, Watcher watcher, int readTimeoutMillis)
+      TlsSource source, @Nullable String name, Watcher watcher, int readTimeoutMillis)
       throws CertificateFilesException {
-    return load(files, name, watcher, readTimeoutMillis, InstantSource.system());
+    return load(source, name, watcher, readTimeoutMillis, InstantSource.system());
   }
 
-  /** Like {@link #load(TlsFiles, String, Watcher, int)}, with the given clock. */
+  /** Like {@link #load(TlsSource, String, Watcher, int)}, with the given clock. */
   static Certificates load(
-      TlsFiles files,
+      TlsSource source,
       @Nullable String name,
       Watcher watcher,
       int readTimeoutMillis,
       InstantSource clock)
       throws CertificateFilesException {
-    CertificateContents contents = CertificateContents.read(files);
-    CurrentCertificates current = contents.load(name, clock, true);
-    return new Certificates(files, name, watcher, readTimeoutMillis, clock, contents, current);
+    Loaded loaded = Loaded.from(source, name, clock);
+    return new Certificates(source, name, watcher, readTimeoutMillis, clock, loaded);
   }
 
   /** Returns the certificates in use. */
@@ -126,6 +146,15 @@ public final class Certificates implements AutoCloseable {
    * @param then called once, on any thread; must not block
    */
   public void refresh(Consumer<CurrentCertificates> then) {
+    if (source instanceof TlsContext) {
+      // Each handshake asks the context's own key manager and trust manager.
+      then.accept(current);
+    } else {
+      reloadThen(then);
+    }
+  }
+
+  private void reloadThen(Consumer<CurrentCertificates> then) {
     if (!overdue.get().isDone()) {
       then.accept(forHandshake(true));
       return;
@@ -141,7 +170,7 @@ public final class Certificates implements AutoCloseable {
                   "the certificate files could not be read within "
                       + readTimeoutMillis
                       + " ms; "
-                      + (files.revoked() == null
+                      + (revocationList() == null
                           ? "the previous certificates remain in use"
                           : "new connections are rejected")
                       + " until they can be read");
@@ -161,12 +190,16 @@ public final class Certificates implements AutoCloseable {
   }
 
   private CurrentCertificates forHandshake(boolean timedOut) {
-    return files.revoked() != null && (timedOut || revocationListStale)
+    return revocationList() != null && (timedOut || revocationListStale)
         ? current.rejecting(
             "the revocation list "
-                + files.revoked()
+                + revocationList()
                 + " could not be loaded; see the earlier error")
         : current;
+  }
+
+  private @Nullable Path revocationList() {
+    return source instanceof TlsFiles files ? files.revoked() : null;
   }
 
   /** Schedules a reload, which is shared by all connections that arrive before it starts. */
@@ -186,16 +219,29 @@ public final class Certificates implements AutoCloseable {
       next = null;
     }
     try {
-      reread();
+      switch (source) {
+        case TlsFiles files -> reread(files, Objects.requireNonNull(contents));
+        case TlsContext context -> recheck(context);
+      }
     } finally {
       reload.complete(null);
     }
   }
 
-  private void reread() {
+  /** A key manager may renew its certificate, whose expiry is monitored. */
+  private void recheck(TlsContext context) {
+    try {
+      current = context.load(name, clock.instant());
+      reportError("");
+    } catch (CertificateFilesException e) {
+      reportError(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void reread(TlsFiles files, CertificateContents previous) {
     try {
       CertificateContents now = CertificateContents.read(files);
-      if (!now.isSameAs(contents)) {
+      if (!now.isSameAs(previous)) {
         current = now.load(name, clock, false);
         contents = now;
         watcher.loaded(
@@ -203,9 +249,9 @@ public final class Certificates implements AutoCloseable {
                 + current.own().getNotAfter().toInstant());
       }
       revocationListStale = false;
-      reportError(contents.validityError(current, clock.instant()));
+      reportError(now.validityError(current, clock.instant()));
     } catch (CertificateFilesException e) {
-      revocationListStale = !contents.hasCurrentRevocationList();
+      revocationListStale = !previous.hasCurrentRevocationList();
       reportError(
           e.getMessage()
               + (revocationListStale
@@ -226,7 +272,7 @@ public final class Certificates implements AutoCloseable {
    * caller that polls sees renewed certificates even if there is no handshake.
    */
   public CurrentCertificates poll() {
-    refresh(unused -> {});
+    reloadThen(unused -> {});
     return current;
   }
 

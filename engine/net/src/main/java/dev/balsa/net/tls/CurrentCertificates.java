@@ -10,6 +10,8 @@ import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -18,32 +20,45 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The certificates that handshakes use until the files change. Thread-safe.
  *
- * <p>Every connection has its own {@link SSLContext}, so no session can be resumed. A resumed
- * session skips certificate verification, and the JDK accepts a session ticket long after the
- * session timeout.
+ * <p>With files, every connection has its own {@link SSLContext}, so no session can be resumed. A
+ * resumed session skips certificate verification, and the JDK accepts a session ticket long after
+ * the session timeout. An application's own context decides for itself whether to resume sessions.
  */
 public final class CurrentCertificates {
-  /** A local certificate with the issuers in its file, and its key. */
-  record Own(List<X509Certificate> chain, KeyManager keys) {}
+  /**
+   * A local certificate with its issuers.
+   *
+   * @param contexts returns a context that presents the certificate, for the trust manager
+   */
+  record Own(List<X509Certificate> chain, Function<@Nullable TrustManager, SSLContext> contexts) {
+    Own(List<X509Certificate> chain, KeyManager keys) {
+      this(chain, trust -> newContext(keys, Objects.requireNonNull(trust)));
+    }
+  }
 
   private final Own listening;
   private final Own dialing;
   private final List<X509Certificate> cas;
-  private final TrustManager trust;
-  private final TlsRules rules;
+  private final @Nullable TrustManager trust;
+  private final TlsSource source;
 
-  /** Clients must present a certificate if there are {@code cas}. */
+  /** The trust manager is null for a {@link TlsContext}, which has its own. */
   CurrentCertificates(
-      Own listening, Own dialing, List<X509Certificate> cas, TrustManager trust, TlsRules rules) {
+      Own listening,
+      Own dialing,
+      List<X509Certificate> cas,
+      @Nullable TrustManager trust,
+      TlsSource source) {
     this.listening = listening;
     this.dialing = dialing;
     this.cas = List.copyOf(cas);
     this.trust = trust;
-    this.rules = rules;
+    this.source = source;
   }
 
   /** Returns the local certificate for accepted connections. */
@@ -68,7 +83,7 @@ public final class CurrentCertificates {
 
   /** Returns a handler for an accepted connection. The handler rejects renegotiation. */
   public SslHandler newServerHandler() {
-    SSLContext context = newContext(listening);
+    SSLContext context = listening.contexts().apply(trust);
     SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(false);
     engine.setSSLParameters(parameters(context, false));
@@ -87,7 +102,7 @@ public final class CurrentCertificates {
 
   /** Returns a handler for an outgoing connection. See {@link TlsRules#peerName}. */
   public SslHandler newClientHandler(String host, int port) {
-    SSLContext context = newContext(dialing);
+    SSLContext context = dialing.contexts().apply(trust);
     SSLEngine engine = context.createSSLEngine(host, port);
     engine.setUseClientMode(true);
     engine.setSSLParameters(parameters(context, true));
@@ -96,7 +111,7 @@ public final class CurrentCertificates {
 
   /** Returns an unconnected socket with the rules of {@link #newClientHandler}. */
   SSLSocket newSocket() throws IOException {
-    SSLContext context = newContext(dialing);
+    SSLContext context = dialing.contexts().apply(trust);
     SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket();
     socket.setSSLParameters(parameters(context, true));
     return socket;
@@ -104,13 +119,13 @@ public final class CurrentCertificates {
 
   /** Returns a copy that rejects every peer certificate with the given reason. */
   CurrentCertificates rejecting(String reason) {
-    return new CurrentCertificates(listening, dialing, cas, new RejectAll(reason), rules);
+    return new CurrentCertificates(listening, dialing, cas, new RejectAll(reason), source);
   }
 
-  private SSLContext newContext(Own own) {
+  private static SSLContext newContext(KeyManager keys, TrustManager trust) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(new KeyManager[] {own.keys()}, new TrustManager[] {trust}, null);
+      context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("TLS is not available", e);
@@ -119,6 +134,7 @@ public final class CurrentCertificates {
 
   /** Netty supplies the default cipher suites, and enables fewer of them than the JDK. */
   private SSLParameters parameters(SSLContext context, boolean client) {
+    TlsRules rules = source.rules();
     SSLParameters parameters =
         new JdkSslContext(
                 context,
@@ -126,7 +142,7 @@ public final class CurrentCertificates {
                 rules.enabledSuites(),
                 IdentityCipherSuiteFilter.INSTANCE,
                 null,
-                client || cas.isEmpty() ? ClientAuth.NONE : ClientAuth.REQUIRE,
+                client || !source.requiresCertificate() ? ClientAuth.NONE : ClientAuth.REQUIRE,
                 rules.protocols().toArray(String[]::new),
                 false)
             .newEngine(ByteBufAllocator.DEFAULT)

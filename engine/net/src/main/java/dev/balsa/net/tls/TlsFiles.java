@@ -29,7 +29,8 @@ public record TlsFiles(
     @Nullable Path revoked,
     TlsRules rules,
     Path dialingCertificate,
-    Path dialingKey) {
+    Path dialingKey)
+    implements TlsSource {
   /** Maximum size of each file, in bytes. */
   public static final int FILE_BYTES_MAX = 1 << 20;
 
@@ -68,6 +69,11 @@ public record TlsFiles(
       @Nullable Path revoked,
       boolean allowTls12) {
     this(certificate, key, trusted, revoked, TlsRules.defaults(allowTls12));
+  }
+
+  @Override
+  public boolean requiresCertificate() {
+    return trusted != null;
   }
 
   /**

@@ -108,7 +108,7 @@ public final class TlsSockets {
    *
    * @throws CertificateFilesException if the files cannot be used
    */
-  public static SSLSocket forMember(TlsFiles files) throws IOException {
-    return CertificateContents.read(files).load(null, InstantSource.system(), true).newSocket();
+  public static SSLSocket forMember(TlsSource source) throws IOException {
+    return Certificates.Loaded.from(source, null, InstantSource.system()).current().newSocket();
   }
 }

@@ -14,6 +14,7 @@ import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.directory.Volume;
 import dev.balsa.net.Security;
+import dev.balsa.net.tls.TlsContext;
 import dev.balsa.net.tls.TlsFiles;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** The service provider behind {@link Balsa#builder}. */
@@ -122,6 +124,11 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
                 requireNonNull(trustedCa, "trustedCa"),
                 null,
                 false)));
+  }
+
+  @Override
+  public MemberBuilder sslContext(SSLContext context) {
+    return set(config.tls(new TlsContext(context)));
   }
 
   @Override

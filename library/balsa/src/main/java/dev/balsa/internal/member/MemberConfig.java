@@ -13,7 +13,7 @@ import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.net.HostPort;
 import dev.balsa.net.NetListener;
 import dev.balsa.net.Security;
-import dev.balsa.net.tls.TlsFiles;
+import dev.balsa.net.tls.TlsSource;
 import dev.balsa.node.Build;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.Transport;
@@ -181,8 +181,8 @@ public record MemberConfig(
     return network(new Network(network.listen(), network.security(), newNetListener));
   }
 
-  public MemberConfig tls(TlsFiles files) {
-    return security(new Security.Tls(files));
+  public MemberConfig tls(TlsSource source) {
+    return security(new Security.Tls(source));
   }
 
   public MemberConfig unsafeWithoutTls() {
