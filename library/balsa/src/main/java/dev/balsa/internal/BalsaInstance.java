@@ -46,6 +46,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -90,7 +91,7 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public <T> DistributedValue<T> value(String name, Codec<T> codec) {
-    return new ValueRecipe<>(new KeyHandle<>(requests, key(KeyLayout.value(name)), codec));
+    return new ValueRecipe<>(recipes, new KeyHandle<>(requests, key(KeyLayout.value(name)), codec));
   }
 
   @Override
@@ -100,7 +101,7 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public <K, V> DistributedMap<K, V> map(String name, Codec<K> keys, Codec<V> values) {
-    return new MapRecipe<>(requests, key(KeyLayout.map(name)), keys, values);
+    return new MapRecipe<>(recipes, key(KeyLayout.map(name)), keys, values);
   }
 
   @Override
@@ -131,7 +132,7 @@ public abstract class BalsaInstance implements Balsa {
   @Override
   public <T> DistributedSet<T> set(String name, Codec<T> codec) {
     return new SetRecipe<>(
-        new MapRecipe<>(requests, key(KeyLayout.set(name)), codec, Codec.bytes()));
+        new MapRecipe<>(recipes, key(KeyLayout.set(name)), codec, Codec.bytes()));
   }
 
   @Override
@@ -190,6 +191,14 @@ public abstract class BalsaInstance implements Balsa {
   @Override
   public <R extends @Nullable Object> R transaction(Function<Transaction, R> body) {
     return new Transactions(requests).run(body);
+  }
+
+  @Override
+  public void runInTransaction(Consumer<Transaction> body) {
+    transaction(tx -> {
+      body.accept(tx);
+      return true;
+    });
   }
 
   @Override
