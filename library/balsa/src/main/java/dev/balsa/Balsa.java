@@ -315,7 +315,7 @@ public interface Balsa extends AutoCloseable {
    * another transaction throw {@link IllegalStateException}.
    *
    * <p>By default, a transaction that writes can read 128 keys and write 128 keys, or 127 with
-   * etcd.
+   * etcd. See {@link MemberBuilder#maxTxnOps}.
    *
    * @param <R> the type of the result
    * @param body receives the transaction, for the {@code within} method of each data structure

@@ -233,6 +233,18 @@ public interface MemberBuilder {
   MemberBuilder maxRequestBytes(int bytes);
 
   /**
+   * Sets how many keys a transaction that writes can read, and how many it can write, like etcd's
+   * {@code --max-txn-ops}. It also limits {@code putAll}. A member checks its own requests and
+   * those of its clients, and applies whatever another member has accepted, so the limit can be
+   * changed one member at a time. A transaction must also fit in {@link #maxRequestBytes}.
+   *
+   * @param operations 128 to 1,000,000; the default is 128
+   * @return this builder
+   * @throws IllegalArgumentException if the number is out of range
+   */
+  MemberBuilder maxTxnOps(int operations);
+
+  /**
    * Joins an existing cluster instead of forming a new one. The member waits until another member
    * calls {@link BalsaMember#addVoter} or {@link BalsaMember#addLearner}. Has no effect once the
    * member has joined.

@@ -64,7 +64,8 @@ public final class Failures {
       case TOO_LARGE -> "request is too large; by default, its keys and values may total 1.5 MiB";
       case TOO_MANY_OPS ->
           "too many keys in one transaction or putAll; by default, it can read 128 keys and write"
-              + " 128 keys (127 with etcd), and size() reads every key";
+              + " 128 keys (127 with etcd), and size() reads every key. To allow more, raise"
+              + " MemberBuilder.maxTxnOps() or the servers' --max-txn-ops";
       case RESPONSE_TOO_LARGE ->
           "the result is too large to hold in memory; read a map with page(), or iterate over a"
               + " view such as asMap(), outside a transaction";

@@ -208,6 +208,14 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
   }
 
   @Override
+  public MemberBuilder maxTxnOps(int operations) {
+    // Clients do not know the limit, and size their own transactions for the default.
+    Check.range("maxTxnOps", operations, StoreLimits.DEFAULT.txnOpsMax(), StoreLimits.TXN_OPS_MAX);
+    MemberSettings settings = config.memberSettings();
+    return set(config.settings(settings.withStore(settings.store().withTxnOpsMax(operations))));
+  }
+
+  @Override
   public MemberBuilder join() {
     return set(config.joining());
   }

@@ -40,6 +40,7 @@ import org.springframework.util.unit.DataSize;
  * @param memoryQuota Maximum memory for the changes of one write. Also limits the leases.
  * @param storeMemory Size up to which this member keeps the store on the heap instead of in files.
  * @param storeCache Size of this member's cache for a store in files.
+ * @param maxTxnOps Number of keys that a transaction on this member can read, and can write.
  * @param tls PEM files of the member or the client.
  * @param requestTimeout Time after which a request fails.
  * @param leaseTtl Time for which the locks of a failed instance remain held.
@@ -71,6 +72,7 @@ record BalsaProperties(
     @Nullable DataSize memoryQuota,
     @Nullable DataSize storeMemory,
     @Nullable DataSize storeCache,
+    @Nullable Integer maxTxnOps,
     @Nullable Tls tls,
     @Nullable Duration requestTimeout,
     @Nullable Duration leaseTtl,
@@ -216,6 +218,7 @@ record BalsaProperties(
     ifSet(memoryQuota, size -> builder.memoryQuotaBytes(size.toBytes()));
     ifSet(storeMemory, size -> builder.storeMemoryBytes(size.toBytes()));
     ifSet(storeCache, size -> builder.storeCacheBytes(size.toBytes()));
+    ifSet(maxTxnOps, builder::maxTxnOps);
     ifSet(requestTimeout, builder::requestTimeout);
     ifSet(leaseTtl, builder::leaseTtl);
     ifSet(namespace, name -> builder.namespace(resolved(name, "namespace")));

@@ -41,7 +41,8 @@ class BalsaPropertiesTest {
     bind("members=a:1,b:2 id=2 directory=data cluster-name=orders listen=0.0.0.0:2 join=true"
             + " rejoin=true insecure-plaintext=true election-timeout=2s heartbeat-interval=200ms"
             + " request-timeout=3s lease-ttl=1m tls.certificate=c tls.private-key=k"
-            + " tls.trusted-ca=t quota=1GB memory-quota=1MB store-memory=0 store-cache=1KB")
+            + " tls.trusted-ca=t quota=1GB memory-quota=1MB store-memory=0 store-cache=1KB"
+            + " max-txn-ops=500")
         .applyTo(recording(MemberBuilder.class));
 
     assertThat(calls)
@@ -60,6 +61,7 @@ class BalsaPropertiesTest {
             "memoryQuotaBytes[1048576]",
             "storeMemoryBytes[0]",
             "storeCacheBytes[1024]",
+            "maxTxnOps[500]",
             "requestTimeout[PT3S]",
             "leaseTtl[PT1M]",
             "tls[c, k, t]");
