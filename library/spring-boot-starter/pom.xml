@@ -77,6 +77,17 @@
       <version>${version.spring-boot-3}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.balsa</groupId>
+      <artifactId>balsa-client</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.balsa</groupId>
+      <artifactId>balsa-server</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

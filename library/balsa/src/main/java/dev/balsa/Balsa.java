@@ -240,7 +240,8 @@ public interface Balsa extends AutoCloseable {
 
   /**
    * Opens the semaphore with the given name, and creates it if it does not exist. Unlike the other
-   * factory methods, this one contacts the cluster.
+   * factory methods, this one contacts the cluster, so an application that must start during an
+   * outage should call it when it needs the semaphore.
    *
    * @param name the name
    * @param permits the initial number of permits, at least 0; ignored if the semaphore exists. To
@@ -405,7 +406,8 @@ public interface Balsa extends AutoCloseable {
   /**
    * Returns a future that completes when this instance has stopped. It completes normally after
    * {@link #close}. It fails with the cause if a member cannot continue, for example with a {@link
-   * BalsaStartException} if it is fenced or too old for the cluster. Dependent actions may block.
+   * BalsaStartException} if it is fenced or too old for the cluster, and if the cluster rejects a
+   * {@linkplain ClientBuilder#lazy lazy} client. Dependent actions may block.
    *
    * @return a new future; completing or canceling it has no effect on this instance
    */

@@ -84,7 +84,8 @@ public interface ClientBuilder {
    * password within two thirds of the {@linkplain #leaseTtl lease TTL}. Until then, requests fail.
    *
    * @param supplier returns the current credentials. It may block and must be thread-safe. {@link
-   *     #connect} calls it first and propagates its exception; a later failure is retried
+   *     #connect} calls it first and propagates its exception, unless the client is lazy; any other
+   *     failure is retried
    * @return this builder
    */
   ClientBuilder credentials(Supplier<Credentials> supplier);
@@ -139,11 +140,28 @@ public interface ClientBuilder {
   ClientBuilder discoverEndpoints();
 
   /**
+   * Sets whether {@link #connect} returns without contacting the cluster, so that an application
+   * can start during an outage. The default is false.
+   *
+   * <p>A lazy client connects and logs in in the background, for as long as that takes. Until then,
+   * it behaves as in any outage: requests fail after the request timeout, and locks, elections and
+   * listeners wait. If the cluster turns out to reject the client, as it does a wrong password, the
+   * client stops: {@link Balsa#terminated} fails with the {@link BalsaStartException} that {@code
+   * connect} would have thrown, and requests are rejected as closed.
+   *
+   * @param lazy whether to connect in the background
+   * @return this builder
+   * @see Balsa#waitUntilReady
+   */
+  ClientBuilder lazy(boolean lazy);
+
+  /**
    * Connects to the cluster and logs in. Each call creates an independent client.
    *
    * @return the client, which the caller must close
    * @throws BalsaStartException if no endpoint responds within the request timeout, a TLS file is
-   *     invalid, the login fails, or {@link #requireExactlyOnce} is not satisfied
+   *     invalid, the login fails, or {@link #requireExactlyOnce} is not satisfied. A {@linkplain
+   *     #lazy lazy} client throws it only for its own TLS settings and libraries
    */
   Balsa connect();
 }

@@ -4,7 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when a member cannot start or a client cannot connect. Also reports that a running member
- * has stopped for a reason that would prevent it from starting. The message says what to do next.
+ * or a lazy client has stopped for a reason that would prevent it from starting. The message says
+ * what to do next.
  */
 public final class BalsaStartException extends BalsaException {
   private static final long serialVersionUID = 1;
@@ -42,7 +43,7 @@ public final class BalsaStartException extends BalsaException {
      * has an {@code http} endpoint.
      */
     TLS_REQUIRED,
-    /** A certificate, key or CA is missing or invalid. */
+    /** A certificate, key or CA is missing or invalid, or most TLS handshakes of a client fail. */
     INVALID_CERTIFICATES,
     /** The starting thread was interrupted. Its interrupt status remains set. */
     INTERRUPTED,

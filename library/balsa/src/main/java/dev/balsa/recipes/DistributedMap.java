@@ -380,6 +380,9 @@ public interface DistributedMap<K, V> {
    * thread. A listener may block. One that falls behind the cluster's history receives a {@link
    * MapChange.Gap}. Exceptions that it throws are logged.
    *
+   * <p>If the cluster is unavailable, this method returns after at most the request timeout. The
+   * listener then starts when the cluster is back, with a {@link MapChange.Gap}.
+   *
    * @param listener the listener
    * @return the subscription, which the caller must close
    * @throws IllegalStateException if called in the body of a transaction

@@ -221,8 +221,9 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Starts a client, as {@link Balsa#connect} does, in a separate simulated process. It uses the
-   * {@linkplain MemberBuilder#namespace namespace} of the cluster's configuration.
+   * Starts a client in a separate simulated process. Like all clients of a test cluster, it is
+   * {@linkplain dev.balsa.ClientBuilder#lazy lazy}, so it can start while the members are down. It
+   * uses the {@linkplain MemberBuilder#namespace namespace} of the cluster's configuration.
    *
    * @return a new client, which connects to any member and fails over to the others
    */

@@ -16,7 +16,6 @@ import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.StoreRequests;
 import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.DeleteRangeRequest;
-import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
@@ -47,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -349,23 +349,31 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
 
   @Override
   public Subscription listen(Consumer<MapChange<K, V>> listener) {
-    return listen(revision(ReadMode.LINEARIZABLE), listener);
+    return listen(() -> revision(ReadMode.LINEARIZABLE), /* startsNow= */ true, listener);
   }
 
   @Override
   public Subscription listen(long afterRevision, Consumer<MapChange<K, V>> listener) {
-    Objects.requireNonNull(listener, "listener");
     if (afterRevision < 0) {
       throw new IllegalArgumentException("revision must not be negative: " + afterRevision);
     }
+    LongSupplier start =
+        () -> {
+          // Fails without permission, where a watch would never report a change.
+          revision(new ReadMode.AtLeast(0));
+          return afterRevision;
+        };
+    return listen(start, /* startsNow= */ false, listener);
+  }
+
+  private Subscription listen(
+      LongSupplier start, boolean startsNow, Consumer<MapChange<K, V>> listener) {
+    Objects.requireNonNull(listener, "listener");
     if (requests.cluster().isInTransaction()) {
       throw new IllegalStateException("cannot listen within a transaction, which may be retried");
     }
-    // Fails without permission, where a watch would never report a change.
-    revision(new ReadMode.AtLeast(0));
-    KeyRange range = all.keys();
-    return MapSubscription.start(
-        requests.cluster().backend(), range, afterRevision, this::decoded, listener);
+    return new MapSubscription<>(requests.cluster(), all.keys(), this::decoded, listener)
+        .start(start, startsNow);
   }
 
   private long revision(ReadMode mode) {

@@ -1,10 +1,11 @@
 package dev.balsa.internal.data;
 
 import dev.balsa.exception.RejectedException;
-import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.Watch;
 import dev.balsa.internal.backend.WatchListener;
+import dev.balsa.internal.locks.Retries;
+import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Callback;
 import dev.balsa.internal.threads.Deadline;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +31,9 @@ final class MapSubscription<K, V> implements WatchListener {
   /** The size of undelivered changes at which the watch pauses. */
   private static final long BUFFER_BYTES_MAX = 256 << 10;
 
+  private final Requests requests;
   private final ApplicationThreads threads;
+  private final KeyRange keys;
   private final Function<Change, MapChange<K, V>> decoder;
   private final Callback<Consumer<MapChange<K, V>>> callback;
   private final Signal arrived = new Signal();
@@ -39,27 +43,71 @@ final class MapSubscription<K, V> implements WatchListener {
 
   private long bufferBytes;
 
-  private MapSubscription(
-      ApplicationThreads threads,
+  MapSubscription(
+      Requests requests,
+      KeyRange keys,
       Function<Change, MapChange<K, V>> decoder,
       Consumer<MapChange<K, V>> listener) {
-    this.threads = threads;
+    this.requests = requests;
+    this.threads = requests.threads();
+    this.keys = keys;
     this.decoder = decoder;
     this.callback = new Callback<>(threads, listener);
   }
 
-  static <K, V> Subscription start(
-      Backend backend,
-      KeyRange keys,
-      long afterRevision,
-      Function<Change, MapChange<K, V>> decoder,
-      Consumer<MapChange<K, V>> listener) {
-    var subscription = new MapSubscription<>(backend.threads(), decoder, listener);
-    Watch watch = backend.watch(keys, afterRevision, subscription);
-    subscription.callback.whenEnded(watch::close);
-    subscription.callback.whenEnded(subscription.arrived::raise);
-    backend.threads().callbacks().execute(() -> subscription.run(watch));
-    return subscription.callback;
+  /**
+   * Starts watching, or leaves that to the listener's thread if the cluster is unavailable.
+   *
+   * @param afterRevision asks the cluster for the revision after which changes are delivered
+   * @param startsNow whether that is the current revision, so that a late start is a gap
+   */
+  Subscription start(LongSupplier afterRevision, boolean startsNow) {
+    callback.whenEnded(arrived::raise);
+    // During an outage, only the first of an application's listeners makes it wait for a timeout.
+    if (requests.waitingListeners().get() == 0) {
+      try {
+        Watch source = watch(afterRevision.getAsLong());
+        threads.callbacks().execute(() -> run(source));
+        return callback;
+      } catch (RejectedException failure) {
+        if (failure.reason() != RejectedException.Reason.UNAVAILABLE
+            || Thread.currentThread().isInterrupted()) {
+          throw failure;
+        }
+      }
+    }
+    requests.waitingListeners().incrementAndGet();
+    threads.callbacks().execute(() -> runAfterOutage(afterRevision, startsNow));
+    return callback;
+  }
+
+  private void runAfterOutage(LongSupplier afterRevision, boolean startsNow) {
+    long revision;
+    try {
+      revision =
+          Retries.until(
+              Deadline.never(threads), () -> callback.hasEnded() ? 0 : afterRevision.getAsLong());
+    } catch (RuntimeException failure) {
+      onFailure(failure);
+      return;
+    } catch (InterruptedException stopped) {
+      callback.end(stopped);
+      return;
+    } finally {
+      requests.waitingListeners().decrementAndGet();
+    }
+    if (startsNow) {
+      onGap(revision);
+    }
+    if (!callback.hasEnded()) {
+      run(watch(revision));
+    }
+  }
+
+  private Watch watch(long afterRevision) {
+    Watch source = requests.backend().watch(keys, afterRevision, this);
+    callback.whenEnded(source::close);
+    return source;
   }
 
   @Override

@@ -64,6 +64,7 @@ final class FailoverConnection {
   private final FailureDetector renewals;
   private Runnable onClusterChange = () -> {};
   private boolean isClosed;
+  private volatile @Nullable RuntimeException stopCause;
 
   FailoverConnection(
       ClientTransport transport,
@@ -246,8 +247,18 @@ final class FailoverConnection {
         failure);
   }
 
-  static RejectedException closed() {
-    return new RejectedException(RejectedException.Reason.CLOSED, "the client is closed");
+  /** Returns the exception for calls after {@link #close}. Thread-safe. */
+  RejectedException closed() {
+    RuntimeException cause = stopCause;
+    return new RejectedException(
+        RejectedException.Reason.CLOSED,
+        cause == null ? "the client is closed" : "the client has stopped: " + cause.getMessage(),
+        cause);
+  }
+
+  /** Records why the client is about to close itself. Thread-safe. */
+  void setStopCause(RuntimeException cause) {
+    stopCause = cause;
   }
 
   /** Rejects further calls. Those in flight continue until the transport is closed. */

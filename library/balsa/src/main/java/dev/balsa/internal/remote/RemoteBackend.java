@@ -92,7 +92,7 @@ public final class RemoteBackend implements Backend {
         .retry(ClientTransport::openSession, connection.deadline(connection.attemptMillis()))
         .handle((session, thrown) -> {
           if (stopped.isDone()) {
-            throw FailoverConnection.closed();
+            throw connection.closed();
           }
           if (thrown == null) {
             return new SessionWrites(connection, loop, threads, session);
@@ -139,7 +139,7 @@ public final class RemoteBackend implements Backend {
         });
     loop.execute(() -> {
       if (stopped.isDone()) {
-        result.completeExceptionally(FailoverConnection.closed());
+        result.completeExceptionally(connection.closed());
       } else {
         request.accept(deadline, result);
       }
@@ -337,6 +337,12 @@ public final class RemoteBackend implements Backend {
   @Override
   public CompletableFuture<@Nullable Void> stopped() {
     return stopped;
+  }
+
+  /** Closes this backend, whose requests then report the cause. */
+  void stop(RuntimeException cause) {
+    connection.setStopCause(cause);
+    close();
   }
 
   @Override

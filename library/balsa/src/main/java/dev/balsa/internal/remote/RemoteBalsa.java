@@ -1,5 +1,6 @@
 package dev.balsa.internal.remote;
 
+import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.BalsaInstance;
 import dev.balsa.internal.backend.Failures;
@@ -71,6 +72,13 @@ public final class RemoteBalsa extends BalsaInstance {
   @Override
   public CompletableFuture<@Nullable Void> terminated() {
     return backend.threads().<@Nullable Void, @Nullable Void>after(terminated, nothing -> null);
+  }
+
+  /** Stops a client that has found out after its creation that it cannot use the cluster. */
+  public void stop(BalsaStartException cause) {
+    backend.stop(cause);
+    terminated.completeExceptionally(cause);
+    close();
   }
 
   @Override

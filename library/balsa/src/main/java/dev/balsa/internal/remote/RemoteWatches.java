@@ -56,7 +56,7 @@ final class RemoteWatches {
     loop.execute(() -> {
       watches.add(watch);
       if (isClosed) {
-        watch.fail(FailoverConnection.closed());
+        watch.fail(connection.closed());
       } else {
         watch.start();
       }
@@ -122,7 +122,7 @@ final class RemoteWatches {
   void close() {
     isClosed = true;
     reopen();
-    List.copyOf(watches).forEach(watch -> watch.fail(FailoverConnection.closed()));
+    List.copyOf(watches).forEach(watch -> watch.fail(connection.closed()));
   }
 
   private final class RemoteWatch implements Watch {

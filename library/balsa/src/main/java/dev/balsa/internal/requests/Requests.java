@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ public final class Requests implements StoreRequests {
   private final Set<Thread> inTransaction = ConcurrentHashMap.newKeySet();
 
   private final Set<CompletableFuture<?>> asyncWrites = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger waitingListeners = new AtomicInteger();
 
   public Requests(Backend backend) {
     this.backend = backend;
@@ -53,6 +55,11 @@ public final class Requests implements StoreRequests {
 
   public Backend backend() {
     return backend;
+  }
+
+  /** Returns the number of listeners that were added during an outage and have not started. */
+  public AtomicInteger waitingListeners() {
+    return waitingListeners;
   }
 
   @Override

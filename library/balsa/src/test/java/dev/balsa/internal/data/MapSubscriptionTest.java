@@ -7,6 +7,7 @@ import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.backend.Watch;
 import dev.balsa.internal.backend.WatchListener;
+import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.recipes.MapChange;
@@ -45,17 +46,20 @@ class MapSubscriptionTest {
                 Backend.class.getClassLoader(),
                 new Class<?>[] {Backend.class},
                 (proxy, method, arguments) -> {
+                  if (method.getName().equals("requestTimeoutMillis")) {
+                    return 1000;
+                  }
                   if (!method.getName().equals("watch")) {
                     return RealThreads.INSTANCE;
                   }
                   listeners.add((WatchListener) arguments[2]);
                   return idle;
                 });
-    return MapSubscription.<String, String>start(
-        backend,
-        DeleteRangeRequest.prefix(Bytes.utf8("/map/m/")).keys(),
-        0,
-        change -> new MapChange.Gap<>(change.revision()),
-        change -> {});
+    return new MapSubscription<String, String>(
+            new Requests(backend),
+            DeleteRangeRequest.prefix(Bytes.utf8("/map/m/")).keys(),
+            change -> new MapChange.Gap<>(change.revision()),
+            change -> {})
+        .start(() -> 0, false);
   }
 }

@@ -25,22 +25,16 @@ final class EndpointDiscovery implements AutoCloseable {
   private final boolean tls;
   private volatile boolean closed;
 
-  private EndpointDiscovery(EtcdClient client, List<InetSocketAddress> configured, boolean tls) {
+  EndpointDiscovery(EtcdClient client, List<InetSocketAddress> configured, boolean tls) {
     this.client = client;
     this.configured = configured;
     this.tls = tls;
   }
 
   /** Applies a member list, and from then on reads a new one periodically. */
-  static EndpointDiscovery start(
-      EtcdClient client,
-      List<InetSocketAddress> configured,
-      boolean tls,
-      MemberListResponse members) {
-    var discovery = new EndpointDiscovery(client, configured, tls);
-    discovery.update(members);
-    AFTER_INTERVAL.execute(discovery::refresh);
-    return discovery;
+  void start(MemberListResponse members) {
+    update(members);
+    AFTER_INTERVAL.execute(this::refresh);
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // After a failure, the endpoints stay as they are.

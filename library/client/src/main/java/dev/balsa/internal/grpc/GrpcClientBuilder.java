@@ -5,39 +5,26 @@ import static java.util.Objects.requireNonNull;
 import dev.balsa.Balsa;
 import dev.balsa.ClientBuilder;
 import dev.balsa.Credentials;
-import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.ClientSettings;
 import dev.balsa.etcd.client.EtcdClient;
-import dev.balsa.etcd.client.Rpc;
-import dev.balsa.etcd.rpc.AuthenticateRequest;
-import dev.balsa.etcd.rpc.MemberListRequest;
-import dev.balsa.etcd.rpc.MemberListResponse;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.BalsaStartException.Kind;
-import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.remote.RemoteBalsa;
 import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.net.tls.CertificateFilesException;
-import io.grpc.Status;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link ClientBuilder} that {@link Balsa#client} finds through the service loader. */
 public final class GrpcClientBuilder implements ClientBuilder {
-  private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
-
   @FunctionalInterface
   private interface Tls {
     Supplier<SSLContext> load() throws CertificateFilesException;
@@ -51,6 +38,7 @@ public final class GrpcClientBuilder implements ClientBuilder {
   private Duration leaseTtl = Duration.ofSeconds(10);
   private boolean requireExactlyOnce;
   private boolean discoverEndpoints;
+  private boolean lazy;
 
   /** Creates a builder without endpoints. */
   public GrpcClientBuilder() {}
@@ -152,27 +140,18 @@ public final class GrpcClientBuilder implements ClientBuilder {
   }
 
   @Override
+  public ClientBuilder lazy(boolean lazy) {
+    this.lazy = lazy;
+    return this;
+  }
+
+  @Override
   public Balsa connect() {
     try {
       return open();
     } catch (RuntimeException | LinkageError failure) {
-      rejectIfUnlinked(failure);
+      Connector.rejectIfUnlinked(failure);
       throw failure;
-    }
-  }
-
-  /** Throws if a missing class or method caused a failure, which gRPC reports as a failed call. */
-  private static void rejectIfUnlinked(Throwable failure) {
-    for (Throwable each = failure; each != null; each = each.getCause()) {
-      if (each instanceof LinkageError) {
-        throw new BalsaStartException(
-            Kind.INCOMPATIBLE_DEPENDENCY,
-            "Cannot connect: a library is missing or incompatible ("
-                + (each.getMessage() == null ? each.getCause() : each)
-                + "). The client requires grpc-java 1.69 or later, protobuf 3.25 or later, and"
-                + " Netty 4.1 or 4.2, with one version for all jars of each.",
-            each);
-      }
     }
   }
 
@@ -184,9 +163,14 @@ public final class GrpcClientBuilder implements ClientBuilder {
             (int) leaseTtl.toSeconds(),
             requireExactlyOnce,
             namespace);
-    Balsa client = new RemoteBalsa(openTransport(), RealThreads.INSTANCE, settings);
+    Connector connector = connector();
+    var client = new RemoteBalsa(connector.transport(), RealThreads.INSTANCE, settings);
     try {
-      awaitReady(client);
+      if (lazy) {
+        connector.connectInBackground(client);
+      } else {
+        connector.connect(client);
+      }
       return client;
     } catch (RuntimeException e) {
       client.close();
@@ -200,30 +184,8 @@ public final class GrpcClientBuilder implements ClientBuilder {
     return ProcessHandle.current().pid() + "@" + host;
   }
 
-  private void awaitReady(Balsa client) {
-    try {
-      if (!client.waitUntilReady(requestTimeout)) {
-        throw new BalsaStartException(
-            Kind.UNREACHABLE,
-            "The cluster has no quorum, is overloaded, or has reached its limit of client"
-                + " sessions. Check it with 'balsa status'.",
-            null);
-      }
-    } catch (RejectedException e) {
-      Kind kind =
-          switch (e.reason()) {
-            case UNSUPPORTED -> Kind.EXACTLY_ONCE_UNSUPPORTED;
-            case PERMISSION_DENIED -> Kind.LOGIN_FAILED;
-            default -> Kind.UNREACHABLE;
-          };
-      throw new BalsaStartException(kind, "Cannot connect: " + e.getMessage(), e);
-    } catch (InterruptedException e) {
-      throw interrupted(e);
-    }
-  }
-
-  /** Returns a transport that has reached a member with a leader, and has logged in. */
-  GrpcTransport openTransport() {
+  /** Returns a connector for the current settings, which has not contacted the cluster. */
+  Connector connector() {
     Supplier<SSLContext> contexts = loadTls();
     List<InetSocketAddress> addresses = endpoints.stream().map(EndpointUrl::address).toList();
     // A frozen endpoint must leave time for others, both within a request and within the TTL.
@@ -239,17 +201,9 @@ public final class GrpcClientBuilder implements ClientBuilder {
                 .withConnectTimeout(Collections.max(List.of(share, Duration.ofSeconds(1)))));
     // A member without a leader then rejects calls and ends streams, instead of letting them wait.
     client.setMetadata("hasleader", "true");
-    try {
-      MemberListResponse members = awaitMember(client);
-      return new GrpcTransport(
-          client,
-          discoverEndpoints
-              ? EndpointDiscovery.start(client, addresses, contexts != null, members)
-              : null);
-    } catch (RuntimeException e) {
-      client.close();
-      throw e;
-    }
+    var discovery =
+        discoverEndpoints ? new EndpointDiscovery(client, addresses, contexts != null) : null;
+    return new Connector(client, discovery, credentials, requestTimeout);
   }
 
   private @Nullable Supplier<SSLContext> loadTls() {
@@ -269,70 +223,5 @@ public final class GrpcClientBuilder implements ClientBuilder {
     } catch (CertificateFilesException | NoSuchAlgorithmException e) {
       throw new BalsaStartException(Kind.INVALID_CERTIFICATES, String.valueOf(e.getMessage()), e);
     }
-  }
-
-  /** Tries the endpoints in turn until the request timeout, because a cluster may be starting. */
-  private MemberListResponse awaitMember(EtcdClient client) {
-    long deadline = System.nanoTime() + requestTimeout.toNanos();
-    Set<String> errors = new LinkedHashSet<>();
-    while (true) {
-      try {
-        if (credentials != null) {
-          logIn(client, credentials, requestTimeout, deadline);
-        }
-        return client.call(
-            Rpc.MEMBER_LIST, MemberListRequest.getDefaultInstance(), until(deadline));
-      } catch (ClientException e) {
-        rejectIfUnlinked(e);
-        if (e instanceof ClientException.Rejected && e.code() != Status.Code.UNIMPLEMENTED) {
-          throw new BalsaStartException(
-              Kind.LOGIN_FAILED,
-              "The cluster rejected the client: %s. Check its credentials or its certificate."
-                  .formatted(e.reason().replaceFirst("^etcdserver: ", "")),
-              e);
-        }
-        errors.add(String.valueOf(e.getMessage()).replace("etcdserver: ", ""));
-        pause();
-        if (!until(deadline).isPositive()) {
-          throw new BalsaStartException(
-              Kind.UNREACHABLE,
-              "Cannot connect within %d ms: %s. Check the endpoints and the TLS settings."
-                  .formatted(requestTimeout.toMillis(), String.join("; ", errors)),
-              e);
-        }
-      }
-    }
-  }
-
-  private static void logIn(
-      EtcdClient client, Supplier<Credentials> supplier, Duration timeout, long deadlineNanos) {
-    Credentials first = requireNonNull(supplier.get(), "the supplier of credentials returned null");
-    client.login(first.user(), first.password(), until(deadlineNanos));
-    // The supplier may block, so it must not run on the connection's event loop.
-    client.setCredentials(() ->
-        CompletableFuture.supplyAsync(supplier, RealThreads.INSTANCE.callbacks())
-            .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-            .thenApply(current ->
-                AuthenticateRequest.newBuilder()
-                    .setName(current.user())
-                    .setPassword(current.password())
-                    .build()));
-  }
-
-  private static Duration until(long deadlineNanos) {
-    return Duration.ofNanos(deadlineNanos - System.nanoTime());
-  }
-
-  private static void pause() {
-    try {
-      Thread.sleep(RETRY_INTERVAL);
-    } catch (InterruptedException e) {
-      throw interrupted(e);
-    }
-  }
-
-  private static BalsaStartException interrupted(InterruptedException cause) {
-    Thread.currentThread().interrupt();
-    return new BalsaStartException(Kind.INTERRUPTED, "Interrupted while connecting.", cause);
   }
 }

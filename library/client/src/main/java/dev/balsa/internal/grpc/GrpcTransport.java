@@ -54,10 +54,32 @@ final class GrpcTransport implements ClientTransport {
   private final ClusterIdCheck clusterId = new ClusterIdCheck();
   private volatile @Nullable GrpcWatchStream watchStream;
 
-  /** Creates a transport that owns the client and the discovery. */
+  /**
+   * Why calls are not sent yet, or null once the client has logged in. Before that, a server would
+   * take the name in the client's certificate for the user.
+   */
+  private volatile @Nullable String delay = "the client has not connected yet";
+
+  /** Creates a transport that owns the client and the discovery. Calls fail until it is opened. */
   GrpcTransport(EtcdClient client, @Nullable EndpointDiscovery discovery) {
     this.client = client;
     this.discovery = discovery;
+  }
+
+  void explainDelay(String errors) {
+    delay = "the client has not connected yet: " + errors;
+  }
+
+  void open() {
+    delay = null;
+  }
+
+  boolean isOpen() {
+    return delay == null;
+  }
+
+  private static TransportException notSent(String reason) {
+    return new TransportException(TransportException.Kind.NOT_SENT, reason, null);
   }
 
   @Override
@@ -152,10 +174,15 @@ final class GrpcTransport implements ClientTransport {
 
   @Override
   public WatchStream watch(WatchReceiver receiver) {
+    String reason = delay;
     var stream =
         new GrpcWatchStream(
             client, receiver, response -> checkCluster(response.getHeader()), NEW_THREAD);
     watchStream = stream;
+    if (reason != null) {
+      stream.end(notSent(reason));
+      stream.close();
+    }
     return stream;
   }
 
@@ -219,7 +246,10 @@ final class GrpcTransport implements ClientTransport {
 
   @Override
   public void failOver() {
-    client.failOver();
+    // Until then, failing over would interrupt the login.
+    if (isOpen()) {
+      client.failOver();
+    }
   }
 
   @Override
@@ -233,6 +263,10 @@ final class GrpcTransport implements ClientTransport {
   @SuppressWarnings("FutureReturnValueIgnored") // The callback completes the result either way.
   private <Q extends Message, R extends Message, T> CompletableFuture<T> send(
       Rpc<Q, R> rpc, Q request, int timeoutMillis, Function<R, T> convert) {
+    String reason = delay;
+    if (reason != null) {
+      return CompletableFuture.failedFuture(notSent(reason));
+    }
     var result = new CompletableFuture<T>();
     client
         .callAsync(rpc, request, Duration.ofMillis(timeoutMillis))

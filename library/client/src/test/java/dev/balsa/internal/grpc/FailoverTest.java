@@ -110,7 +110,7 @@ class FailoverTest {
   void aMemberWithoutALeaderEndsTheWatchStreamAndRejectsWrites() throws Exception {
     var builder = new GrpcClientBuilder();
     builder.endpoints(cluster.member(follower).endpoint()).requestTimeout(Await.TIMEOUT);
-    try (ClientTransport transport = builder.openTransport()) {
+    try (ClientTransport transport = builder.connector().openTransport()) {
       WatchEvents events = watch(transport);
       cluster.kill(leader, follower % 3 + 1);
       assertThat(events.next()).isEqualTo("closed NOT_SENT");
@@ -127,7 +127,7 @@ class FailoverTest {
     try (LocalCluster other = LocalCluster.start(1, etcd(), directory)) {
       var builder = new GrpcClientBuilder();
       builder.endpoints(cluster.member(leader).endpoint(), other.member(1).endpoint());
-      try (ClientTransport transport = builder.openTransport()) {
+      try (ClientTransport transport = builder.connector().openTransport()) {
         Await.result(transport.call(RangeRequest.of(KEY), MILLIS));
         transport.failOver();
         assertThat(Await.failure(transport.call(RangeRequest.of(KEY), MILLIS)))

@@ -308,7 +308,55 @@ abstract class SecureClusterChecks {
     assertThatExceptionOfType(BalsaStartException.class)
         .isThrownBy(builder.requestTimeout(Duration.ofMillis(1500))::connect)
         .withMessageContaining("localhost:" + port)
-        .matches(e -> e.kind() == Kind.UNREACHABLE);
+        // On a slow machine, the handshakes time out before they fail.
+        .matches(e -> e.kind() == Kind.INVALID_CERTIFICATES || e.kind() == Kind.UNREACHABLE);
+  }
+
+  @Test
+  void aLazyClientStopsIfItsPasswordIsWrong() {
+    assertStops(builder("root").credentials("ann", "wrong"), Kind.LOGIN_FAILED, "password");
+  }
+
+  @Test
+  void aLazyClientStopsIfACertificateIsRejected() {
+    Duration round = Duration.ofSeconds(2);
+    ClientBuilder wrongHost = builder("root").endpoints("localhost:" + port);
+    assertStops(wrongHost.requestTimeout(round), Kind.INVALID_CERTIFICATES, "localhost");
+    ClientBuilder withoutCertificate = builder("root").tls(file("ca.crt"));
+    assertStops(withoutCertificate.requestTimeout(round), Kind.INVALID_CERTIFICATES, "certificate");
+  }
+
+  static void assertStops(ClientBuilder builder, Kind kind, String message) {
+    try (Balsa client = builder.lazy(true).connect()) {
+      assertThat(Await.failure(client.terminated()))
+          .hasMessageContaining(message)
+          .matches(e -> e instanceof BalsaStartException start && start.kind() == kind);
+      assertThatExceptionOfType(RejectedException.class)
+          .isThrownBy(client.counter("a")::get)
+          .withMessageContaining(message)
+          .matches(e -> e.reason() == RejectedException.Reason.CLOSED);
+    }
+  }
+
+  /** The certificate alone would make the client root. */
+  @Test
+  void aLazyClientSendsNothingBeforeItsLogin() throws Exception {
+    var password = new CompletableFuture<String>();
+    var asked = new AtomicInteger();
+    ClientBuilder builder =
+        builder("root")
+            .credentials(() -> {
+              if (asked.incrementAndGet() == 1) {
+                throw new IllegalStateException("the vault is down too");
+              }
+              return new Credentials("ann", password.join());
+            });
+    try (Balsa client = builder.lazy(true).connect()) {
+      var read = client.async(client.counter("forbidden")::get);
+      assertThat(client.waitUntilReady(Duration.ofSeconds(1))).isFalse();
+      password.complete("secret");
+      assertThat(Await.failure(read)).hasMessageContaining("permission denied");
+    }
   }
 
   Path file(String name) {
@@ -323,7 +371,7 @@ abstract class SecureClusterChecks {
   }
 
   private ClientTransport open(ClientBuilder builder) {
-    ClientTransport transport = ((GrpcClientBuilder) builder).openTransport();
+    ClientTransport transport = ((GrpcClientBuilder) builder).connector().openTransport();
     resources.add(transport);
     return transport;
   }

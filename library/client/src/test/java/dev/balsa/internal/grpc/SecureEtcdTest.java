@@ -45,6 +45,10 @@ class SecureEtcdTest extends SecureClusterChecks {
     assertThatExceptionOfType(BalsaStartException.class)
         .isThrownBy(builder("root").requireExactlyOnce()::connect)
         .matches(e -> e.kind() == BalsaStartException.Kind.EXACTLY_ONCE_UNSUPPORTED);
+    assertStops(
+        builder("root").requireExactlyOnce(),
+        BalsaStartException.Kind.EXACTLY_ONCE_UNSUPPORTED,
+        "the server is etcd");
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.balsa.spring.boot;
 
 import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
+import dev.balsa.exception.RejectedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -46,6 +47,8 @@ record BalsaHealth(boolean isUp, Map<String, Object> details) {
       return balsa.waitUntilReady(READY_TIMEOUT);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
+      return false;
+    } catch (RejectedException denied) {
       return false;
     }
   }

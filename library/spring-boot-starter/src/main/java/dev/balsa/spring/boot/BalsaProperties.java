@@ -24,6 +24,8 @@ import org.springframework.util.unit.DataSize;
  * @param requireExactlyOnce Whether the client fails to start if the server is etcd, which cannot
  *     apply a resent write exactly once.
  * @param discoverEndpoints Whether the client also uses the URLs that the members advertise.
+ * @param lazy Whether the client connects in the background, so that the application starts while
+ *     the cluster is down.
  * @param members Addresses (host:port) of all members, in the order of their IDs. Selects an
  *     embedded member.
  * @param id ID of this member, which is its position in balsa.members, starting at 1.
@@ -57,6 +59,7 @@ record BalsaProperties(
     @Nullable String password,
     boolean requireExactlyOnce,
     boolean discoverEndpoints,
+    boolean lazy,
     @DefaultValue List<String> members,
     @Nullable Long id,
     @Nullable StatefulSet statefulSet,
@@ -172,6 +175,9 @@ record BalsaProperties(
     }
     if (discoverEndpoints) {
       builder.discoverEndpoints();
+    }
+    if (lazy) {
+      builder.lazy(true);
     }
     ifSet(requestTimeout, builder::requestTimeout);
     ifSet(leaseTtl, builder::leaseTtl);

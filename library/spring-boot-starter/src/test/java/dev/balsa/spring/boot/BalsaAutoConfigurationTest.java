@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
 import dev.balsa.Machine;
+import dev.balsa.server.ClientPort;
 import dev.balsa.shedlock.BalsaLockProvider;
 import dev.balsa.spring.BalsaLockRegistry;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -204,6 +206,33 @@ class BalsaAutoConfigurationTest {
             "the application is broken",
             () -> availability.getLivenessState() == LivenessState.BROKEN);
         assertThat(health(context)).startsWith("DOWN").contains("Balsa is closed");
+      }
+    }
+  }
+
+  @Test
+  void aLazyClientStartsWhileTheClusterIsDown() {
+    var port = new InetSocketAddress("127.0.0.1", Ports.reserve());
+    try (ConfigurableApplicationContext context =
+        SpringApplication.run(
+            Application.class,
+            "--balsa.endpoints=127.0.0.1:" + port.getPort(),
+            "--balsa.lazy=true")) {
+      var availability = context.getBean(ApplicationAvailability.class);
+      assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
+      assertThat(availability.getLivenessState()).isEqualTo(LivenessState.CORRECT);
+      assertThat(health(context)).startsWith("DOWN").contains("did not respond");
+      assertThat(context.getBean(LockProvider.class)).isNotNull();
+      assertThat(context.getBean(LockRegistry.class).obtain("job")).isNotNull();
+
+      try (BalsaMember member = Balsa.builder().members(address()).directory(directory).start();
+          ClientPort open = ClientPort.open(member, port)) {
+        Await.until(
+            "the client of " + open.address() + " is healthy",
+            () -> health(context).startsWith("UP"));
+        Await.until(
+            "the application is ready",
+            () -> availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
       }
     }
   }

@@ -89,7 +89,7 @@ class BalsaPropertiesTest {
     BalsaProperties properties =
         bind(
             "endpoints=a:1 username=u password=secret tls.trusted-ca=t require-exactly-once=true"
-                + " discover-endpoints=true request-timeout=3s lease-ttl=1m");
+                + " lazy=true discover-endpoints=true request-timeout=3s lease-ttl=1m");
     properties.applyTo(recording(ClientBuilder.class));
 
     assertThat(properties.toString()).doesNotContain("secret");
@@ -99,6 +99,7 @@ class BalsaPropertiesTest {
             "tls[t]",
             "requireExactlyOnce",
             "discoverEndpoints",
+            "lazy[true]",
             "requestTimeout[PT3S]",
             "leaseTtl[PT1M]");
   }

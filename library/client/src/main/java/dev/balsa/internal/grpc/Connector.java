@@ -1,0 +1,247 @@
+package dev.balsa.internal.grpc;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.balsa.Balsa;
+import dev.balsa.Credentials;
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.rpc.AuthenticateRequest;
+import dev.balsa.etcd.rpc.MemberListRequest;
+import dev.balsa.etcd.rpc.MemberListResponse;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.exception.BalsaStartException.Kind;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.remote.RemoteBalsa;
+import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.RealThreads;
+import io.grpc.Status;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/** Makes a client's first contact with its cluster, and checks that the cluster accepts it. */
+final class Connector {
+  private static final System.Logger LOG = System.getLogger("dev.balsa.client");
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+  private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
+
+  /** The server has rejected the client's certificate, or does not use TLS. */
+  private static final Pattern TLS_MISMATCH =
+      Pattern.compile("fatal alert: (\\w*certificate|unknown_ca)|not an SSL/TLS record");
+
+  private final EtcdClient client;
+  private final @Nullable EndpointDiscovery discovery;
+  private final @Nullable Supplier<Credentials> credentials;
+  private final Duration requestTimeout;
+  private final GrpcTransport transport;
+
+  Connector(
+      EtcdClient client,
+      @Nullable EndpointDiscovery discovery,
+      @Nullable Supplier<Credentials> credentials,
+      Duration requestTimeout) {
+    this.client = client;
+    this.discovery = discovery;
+    this.credentials = credentials;
+    this.requestTimeout = requestTimeout;
+    this.transport = new GrpcTransport(client, discovery);
+  }
+
+  /** Returns the transport, which sends nothing until {@link #openTransport} has succeeded. */
+  GrpcTransport transport() {
+    return transport;
+  }
+
+  /**
+   * Waits until the cluster serves the instance that owns the transport.
+   *
+   * @throws BalsaStartException if it does not, within the request timeout for each step
+   */
+  void connect(Balsa balsa) {
+    if (!transport.isOpen()) {
+      openTransport();
+    }
+    awaitReady(balsa);
+  }
+
+  /** Repeats {@link #connect} on a new thread while the cluster is unreachable. */
+  void connectInBackground(RemoteBalsa balsa) {
+    CompletableFuture<?> stopped = balsa.backend().stopped();
+    Thread thread =
+        RealThreads.INSTANCE.start(
+            "balsa-client-connect",
+            () -> {
+              try {
+                connectUnless(stopped, balsa);
+              } catch (BalsaStartException failure) {
+                if (!stopped.isDone()) {
+                  LOG.log(
+                      System.Logger.Level.ERROR, "The client has stopped. " + failure.getMessage());
+                  balsa.stop(failure);
+                }
+              }
+            });
+    var unused = stopped.thenRun(thread::interrupt);
+  }
+
+  private void connectUnless(CompletableFuture<?> stopped, Balsa balsa) {
+    Deadline quiet = Deadline.after(RealThreads.INSTANCE, Duration.ZERO);
+    while (!stopped.isDone()) {
+      try {
+        connect(balsa);
+        return;
+      } catch (RuntimeException | LinkageError failure) {
+        rejectIfUnlinked(failure);
+        // Any other exception comes from the supplier of credentials, whose source may be down too.
+        if (failure instanceof BalsaStartException start && start.kind() != Kind.UNREACHABLE) {
+          throw start;
+        }
+        if (quiet.hasExpired() && !stopped.isDone()) {
+          quiet = Deadline.after(RealThreads.INSTANCE, WARNING_INTERVAL);
+          LOG.log(System.Logger.Level.WARNING, "The client keeps trying. " + failure.getMessage());
+        }
+        pause();
+      }
+    }
+  }
+
+  /** Throws if a missing class or method caused a failure, which gRPC reports as a failed call. */
+  static void rejectIfUnlinked(Throwable failure) {
+    for (Throwable each = failure; each != null; each = each.getCause()) {
+      if (each instanceof LinkageError) {
+        throw new BalsaStartException(
+            Kind.INCOMPATIBLE_DEPENDENCY,
+            "Cannot connect: a library is missing or incompatible ("
+                + (each.getMessage() == null ? each.getCause() : each)
+                + "). The client requires grpc-java 1.69 or later, protobuf 3.25 or later, and"
+                + " Netty 4.1 or 4.2, with one version for all jars of each.",
+            each);
+      }
+    }
+  }
+
+  private void awaitReady(Balsa balsa) {
+    try {
+      if (!balsa.waitUntilReady(requestTimeout)) {
+        throw new BalsaStartException(
+            Kind.UNREACHABLE,
+            "The cluster has no quorum, is overloaded, or has reached its limit of client"
+                + " sessions. Check it with 'balsa status'.",
+            null);
+      }
+    } catch (RejectedException e) {
+      Kind kind =
+          switch (e.reason()) {
+            case UNSUPPORTED -> Kind.EXACTLY_ONCE_UNSUPPORTED;
+            case PERMISSION_DENIED -> Kind.LOGIN_FAILED;
+            default -> Kind.UNREACHABLE;
+          };
+      throw new BalsaStartException(kind, "Cannot connect: " + e.getMessage(), e);
+    } catch (InterruptedException e) {
+      throw interrupted(e);
+    }
+  }
+
+  /**
+   * Reaches a member with a leader, logs in, and returns the open transport. Tries the endpoints in
+   * turn until the request timeout, because a cluster may be starting.
+   */
+  GrpcTransport openTransport() {
+    long deadline = System.nanoTime() + requestTimeout.toNanos();
+    Set<String> errors = new LinkedHashSet<>();
+    int mismatches = 0;
+    for (int attempts = 1; ; attempts++) {
+      try {
+        if (credentials != null) {
+          logIn(client, credentials, requestTimeout, deadline);
+        }
+        MemberListResponse members =
+            client.call(Rpc.MEMBER_LIST, MemberListRequest.getDefaultInstance(), until(deadline));
+        if (discovery != null) {
+          discovery.start(members);
+        }
+        transport.open();
+        return transport;
+      } catch (ClientException e) {
+        rejectIfUnlinked(e);
+        rejectIfDenied(e);
+        errors.add(String.valueOf(e.getMessage()).replace("etcdserver: ", ""));
+        transport.explainDelay(String.join("; ", errors));
+        mismatches += isTlsMismatch(e) ? 1 : 0;
+        pause();
+        if (!until(deadline).isPositive()) {
+          // One member with a bad certificate must not turn an outage into a permanent failure.
+          throw new BalsaStartException(
+              mismatches > attempts / 2 ? Kind.INVALID_CERTIFICATES : Kind.UNREACHABLE,
+              "Cannot connect within %d ms: %s. Check the endpoints and the TLS settings."
+                  .formatted(requestTimeout.toMillis(), String.join("; ", errors)),
+              e);
+        }
+      }
+    }
+  }
+
+  /** An etcd member that is starting, or is a learner, reports a failed precondition. */
+  private static void rejectIfDenied(ClientException failure) {
+    if (failure instanceof ClientException.Rejected
+        && failure.code() != Status.Code.UNIMPLEMENTED
+        && failure.code() != Status.Code.FAILED_PRECONDITION) {
+      throw new BalsaStartException(
+          Kind.LOGIN_FAILED,
+          "The cluster rejected the client: %s. Check its credentials or its certificate."
+              .formatted(failure.reason().replaceFirst("^etcdserver: ", "")),
+          failure);
+    }
+  }
+
+  private static boolean isTlsMismatch(Throwable failure) {
+    for (Throwable each = failure; each != null; each = each.getCause()) {
+      if (each instanceof CertificateException
+          || (each instanceof SSLException && TLS_MISMATCH.matcher(each.toString()).find())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static void logIn(
+      EtcdClient client, Supplier<Credentials> supplier, Duration timeout, long deadlineNanos) {
+    Credentials first = requireNonNull(supplier.get(), "the supplier of credentials returned null");
+    client.login(first.user(), first.password(), until(deadlineNanos));
+    // The supplier may block, so it must not run on the connection's event loop.
+    client.setCredentials(() ->
+        CompletableFuture.supplyAsync(supplier, RealThreads.INSTANCE.callbacks())
+            .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+            .thenApply(current ->
+                AuthenticateRequest.newBuilder()
+                    .setName(current.user())
+                    .setPassword(current.password())
+                    .build()));
+  }
+
+  private static Duration until(long deadlineNanos) {
+    return Duration.ofNanos(deadlineNanos - System.nanoTime());
+  }
+
+  private static void pause() {
+    try {
+      Thread.sleep(RETRY_INTERVAL);
+    } catch (InterruptedException e) {
+      throw interrupted(e);
+    }
+  }
+
+  private static BalsaStartException interrupted(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new BalsaStartException(Kind.INTERRUPTED, "Interrupted while connecting.", cause);
+  }
+}

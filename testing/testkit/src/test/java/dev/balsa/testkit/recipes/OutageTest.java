@@ -1,0 +1,103 @@
+package dev.balsa.testkit.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import dev.balsa.Balsa;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.recipes.LeaderElection;
+import dev.balsa.recipes.MapChange;
+import dev.balsa.recipes.Subscription;
+import dev.balsa.testing.Seeds;
+import dev.balsa.testkit.TestCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Applications that start or keep running while the cluster has no quorum. */
+class OutageTest {
+  enum Instance {
+    MEMBER,
+    CLIENT,
+    ETCD_CLIENT
+  }
+
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private final TestCluster cluster = new TestCluster(3, Seeds.FIRST);
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private Balsa open(Instance kind) {
+    return switch (kind) {
+      case MEMBER -> cluster.member(1);
+      case CLIENT -> cluster.client();
+      case ETCD_CLIENT -> cluster.etcdClient();
+    };
+  }
+
+  private Balsa openDuringOutage(Instance kind) {
+    cluster.member(1).map("m", Long.class).put("before", 1L);
+    List.of(1, 2, 3).forEach(cluster::kill);
+    if (kind == Instance.MEMBER) {
+      cluster.start(1);
+    }
+    return open(kind);
+  }
+
+  private void endOutage() {
+    cluster.advance(MINUTE);
+    cluster.start(2);
+    cluster.start(3);
+    cluster.advance(MINUTE);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void whatWasStartedDuringAnOutageWorksAfterIt(Instance kind) {
+    Balsa balsa = openDuringOutage(kind);
+    var map = balsa.map("m", Long.class);
+    List<MapChange<String, Long>> later = new ArrayList<>();
+    List<MapChange<String, Long>> all = new ArrayList<>();
+    List<MapChange<String, Long>> none = new ArrayList<>();
+    List<Optional<String>> leaders = new ArrayList<>();
+    map.listen(later::add);
+    Duration afterFirstListener = cluster.elapsed();
+    map.listen(0, all::add);
+    map.listen(none::add).close();
+    LeaderElection election = balsa.election("e").campaign("me");
+    election.onLeaderChange(leaders::add);
+    var locked = balsa.async(() -> balsa.lock("l").acquire().token());
+    assertThat(cluster.elapsed().minus(afterFirstListener)).isLessThan(Duration.ofSeconds(1));
+    assertThatExceptionOfType(RejectedException.class)
+        .isThrownBy(() -> map.get("before"))
+        .matches(e -> e.reason() == RejectedException.Reason.UNAVAILABLE);
+
+    endOutage();
+    map.put("after", 2L);
+    cluster.advance(Duration.ofSeconds(1));
+
+    assertThat(later).hasExactlyElementsOfTypes(MapChange.Gap.class, MapChange.Put.class);
+    assertThat(all).hasExactlyElementsOfTypes(MapChange.Put.class, MapChange.Put.class);
+    assertThat(none).isEmpty();
+    assertThat(election.isLeader()).isTrue();
+    assertThat(leaders.getLast()).contains("me");
+    assertThat(locked).isCompleted();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aListenerThatNeverStartedEndsWithItsInstance(Instance kind) {
+    Balsa balsa = openDuringOutage(kind);
+    Subscription subscription = balsa.map("m", Long.class).listen(change -> {});
+    balsa.close();
+    subscription.terminated().join();
+  }
+}
