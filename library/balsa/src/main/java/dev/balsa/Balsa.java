@@ -395,6 +395,25 @@ public interface Balsa extends AutoCloseable {
   boolean waitUntilReady(Duration timeout) throws InterruptedException;
 
   /**
+   * Registers a listener that is called with whether the cluster is reachable, and again after each
+   * change. The cluster is reachable while it has a leader and serves this instance. To find out,
+   * an instance with listeners sends one read per second.
+   *
+   * <p>The first call comes within about a second. After that, the cluster becomes unreachable when
+   * it has not responded for the request timeout, limited to between 5 and 30 seconds, so a
+   * failover is not reported. Reachability says nothing about a lock; see {@link
+   * dev.balsa.recipes.Hold#onLost}.
+   *
+   * <p>The listener has its own thread and may block, in which case it may skip changes. Exceptions
+   * are logged. It is not told that this instance has stopped; see {@link #terminated}.
+   *
+   * @param listener receives true if the cluster is reachable
+   * @return the subscription, which ends with this instance
+   * @throws IllegalStateException if called in the body of a transaction
+   */
+  Subscription onReachabilityChange(Consumer<Boolean> listener);
+
+  /**
    * Adds an observer of all subsequent requests, for metrics or tracing.
    *
    * @param observer the observer

@@ -151,7 +151,7 @@ public interface ClientBuilder {
    *
    * @param lazy whether to connect in the background
    * @return this builder
-   * @see Balsa#waitUntilReady
+   * @see Balsa#onReachabilityChange
    */
   ClientBuilder lazy(boolean lazy);
 

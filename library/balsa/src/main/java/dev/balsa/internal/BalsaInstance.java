@@ -41,6 +41,7 @@ import dev.balsa.recipes.DistributedSet;
 import dev.balsa.recipes.DistributedValue;
 import dev.balsa.recipes.IdGenerator;
 import dev.balsa.recipes.LeaderElection;
+import dev.balsa.recipes.Subscription;
 import dev.balsa.recipes.Transaction;
 import java.time.Duration;
 import java.util.Objects;
@@ -58,6 +59,7 @@ public abstract class BalsaInstance implements Balsa {
   protected final Requests requests;
   protected final RecipeContext recipes;
   private final @Nullable String namespace;
+  private final Reachability reachability;
 
   /**
    * Creates an instance without sending a request.
@@ -74,6 +76,7 @@ public abstract class BalsaInstance implements Balsa {
       int leaseSeconds,
       String address) {
     this.namespace = namespace;
+    this.reachability = new Reachability(backend);
     this.requests = new Requests(backend);
     this.recipes =
         new RecipeContext(requests, new SharedLease(requests, leasePrefix, leaseSeconds), address);
@@ -217,6 +220,12 @@ public abstract class BalsaInstance implements Balsa {
   @Override
   public boolean waitUntilReady(Duration timeout) throws InterruptedException {
     return awaitReady(timeout.isPositive() ? timeout : READY_CHECK_MAX);
+  }
+
+  @Override
+  public Subscription onReachabilityChange(Consumer<Boolean> listener) {
+    requests.rejectWriteInTransaction();
+    return reachability.add(this, listener);
   }
 
   /** Implements {@link #waitUntilReady} for a positive timeout. */

@@ -36,6 +36,8 @@ class LazyClientTest {
             lazy(cluster.members().stream().map(LocalMember::endpoint).toArray(String[]::new))
                 .discoverEndpoints()
                 .connect()) {
+      List<Boolean> states = new CopyOnWriteArrayList<>();
+      client.onReachabilityChange(states::add);
       var map = client.map("m", Long.class);
       List<MapChange<String, Long>> changes = new CopyOnWriteArrayList<>();
       map.listen(changes::add);
@@ -44,6 +46,8 @@ class LazyClientTest {
           .isThrownBy(() -> map.put("k", 1L))
           .withMessageContaining("has not connected yet")
           .matches(e -> e.reason() == RejectedException.Reason.UNAVAILABLE);
+
+      Await.until("the outage is reported", () -> states.equals(List.of(false)));
 
       cluster.startAll();
       assertThat(election.waitUntilLeader(Await.TIMEOUT)).isNotNull();
@@ -55,6 +59,12 @@ class LazyClientTest {
       }
       Await.until("the listener has the change", () -> changes.size() == 2);
       assertThat(changes).hasExactlyElementsOfTypes(MapChange.Gap.class, MapChange.Put.class);
+
+      Await.until("the cluster is reachable", states::getLast);
+      cluster.kill(1, 2);
+      Await.until("the loss of the quorum is reported", () -> !states.getLast());
+      cluster.startAll();
+      Await.until("the cluster is reachable again", states::getLast);
     }
   }
 

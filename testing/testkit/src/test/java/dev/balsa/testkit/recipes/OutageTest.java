@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -94,10 +95,89 @@ class OutageTest {
 
   @ParameterizedTest
   @EnumSource
-  void aListenerThatNeverStartedEndsWithItsInstance(Instance kind) {
+  void anIdleInstanceReportsEachOutage(Instance kind) {
+    Balsa balsa = openDuringOutage(kind);
+    List<Boolean> states = new ArrayList<>();
+    balsa.onReachabilityChange(states::add);
+    cluster.advance(Duration.ofSeconds(2));
+    assertThat(states).containsExactly(false);
+    endOutage();
+    assertThat(states).containsExactly(false, true);
+
+    cluster.isolate(2);
+    cluster.isolate(3);
+    cluster.advance(Duration.ofSeconds(8));
+    assertThat(states).containsExactly(false, true, false);
+    cluster.heal();
+    cluster.advance(Duration.ofSeconds(8));
+
+    balsa.close();
+    cluster.advance(MINUTE);
+    assertThat(states).containsExactly(false, true, false, true);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aFailoverIsNotAnOutage(Instance kind) {
+    Balsa balsa = open(kind);
+    balsa.counter("c").get();
+    List<Boolean> states = new ArrayList<>();
+    balsa.onReachabilityChange(states::add);
+    var random = new SplittableRandom(Seeds.FIRST);
+    for (int round = 0; round < 12; round++) {
+      cluster.advance(Duration.ofMillis(3000 + random.nextInt(1000)));
+      int leader = kind == Instance.MEMBER ? 2 + round % 2 : 1 + round % 3;
+      cluster.member(cluster.leader()).transferLeadership(leader);
+      int fault = random.nextInt(3);
+      switch (fault) {
+        case 0 -> cluster.kill(leader);
+        case 1 -> cluster.pause(leader);
+        default -> cluster.isolate(leader);
+      }
+      cluster.advance(Duration.ofSeconds(15));
+      cluster.heal();
+      if (fault == 0) {
+        cluster.start(leader);
+      } else {
+        cluster.resume(leader);
+      }
+    }
+    assertThat(states).containsExactly(true);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void reachabilityListenersAreIndependent(Instance kind) {
+    Balsa balsa = open(kind);
+    balsa.counter("c").get();
+    List<Boolean> closed = new ArrayList<>();
+    List<Boolean> throwing = new ArrayList<>();
+    Subscription first = balsa.onReachabilityChange(closed::add);
+    cluster.advance(Duration.ofSeconds(2));
+    first.close();
+    cluster.advance(Duration.ofSeconds(2));
+    cluster.kill(2);
+    cluster.kill(3);
+
+    balsa.onReachabilityChange(unused -> balsa.lock("blocks until the outage ends").lock());
+    balsa.onReachabilityChange(state -> {
+      throwing.add(state);
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("expected");
+    });
+    endOutage();
+    assertThat(closed).containsExactly(true);
+    assertThat(throwing).containsExactly(false, true);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CLIENT", "ETCD_CLIENT"})
+  void listenersEndWithAClientThatNeverConnected(Instance kind) {
     Balsa balsa = openDuringOutage(kind);
     Subscription subscription = balsa.map("m", Long.class).listen(change -> {});
+    Subscription reachability = balsa.onReachabilityChange(state -> {});
     balsa.close();
     subscription.terminated().join();
+    reachability.terminated().join();
   }
 }
