@@ -21,6 +21,7 @@ import dev.balsa.recipes.Subscription;
 import dev.balsa.recipes.Transaction;
 import dev.balsa.telemetry.RequestObserver;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -52,8 +53,7 @@ import org.jspecify.annotations.Nullable;
 public interface Balsa extends AutoCloseable {
   /** {@return a new builder for a member that runs in this process} */
   static MemberBuilder builder() {
-    return ServiceLoader.load(MemberBuilder.class, Balsa.class.getClassLoader())
-        .findFirst()
+    return provider(MemberBuilder.class, "dev.balsa.internal.member.EmbeddedMemberBuilder")
         .orElseThrow();
   }
 
@@ -79,13 +79,27 @@ public interface Balsa extends AutoCloseable {
    * @throws IllegalStateException if the artifact {@code dev.balsa:balsa-client} is missing
    */
   static ClientBuilder client(String... endpoints) {
-    return ServiceLoader.load(ClientBuilder.class, Balsa.class.getClassLoader())
-        .findFirst()
+    return provider(ClientBuilder.class, "dev.balsa.internal.grpc.GrpcClientBuilder")
         .orElseThrow(() ->
             new IllegalStateException(
                 "connecting to a cluster requires the artifact dev.balsa:balsa-client;"
                     + " add it to the application's dependencies"))
         .endpoints(endpoints);
+  }
+
+  /** Finds a service provider, by its class name if a fat jar has lost the service file. */
+  private static <T> Optional<T> provider(Class<T> service, String className) {
+    Optional<T> listed = ServiceLoader.load(service, Balsa.class.getClassLoader()).findFirst();
+    try {
+      return listed.isPresent()
+          ? listed
+          : Optional.of(
+              Class.forName(className).asSubclass(service).getConstructor().newInstance());
+    } catch (ClassNotFoundException absent) {
+      return Optional.empty();
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("cannot create " + className, e);
+    }
   }
 
   /**
@@ -226,7 +240,8 @@ public interface Balsa extends AutoCloseable {
 
   /**
    * Opens the semaphore with the given name, and creates it if it does not exist. Unlike the other
-   * factory methods, this one contacts the cluster.
+   * factory methods, this one contacts the cluster, so an application that must start during an
+   * outage should call it when it needs the semaphore.
    *
    * @param name the name
    * @param permits the initial number of permits, at least 0; ignored if the semaphore exists. To
@@ -301,7 +316,7 @@ public interface Balsa extends AutoCloseable {
    * another transaction throw {@link IllegalStateException}.
    *
    * <p>By default, a transaction that writes can read 128 keys and write 128 keys, or 127 with
-   * etcd.
+   * etcd. See {@link MemberBuilder#maxTxnOps}.
    *
    * @param <R> the type of the result
    * @param body receives the transaction, for the {@code within} method of each data structure
@@ -380,6 +395,25 @@ public interface Balsa extends AutoCloseable {
   boolean waitUntilReady(Duration timeout) throws InterruptedException;
 
   /**
+   * Registers a listener that is called with whether the cluster is reachable, and again after each
+   * change. The cluster is reachable while it has a leader and serves this instance. To find out,
+   * an instance with listeners sends one read per second.
+   *
+   * <p>The first call comes within about a second. After that, the cluster becomes unreachable when
+   * it has not responded for the request timeout, limited to between 5 and 30 seconds, so a
+   * failover is not reported. Reachability says nothing about a lock; see {@link
+   * dev.balsa.recipes.Hold#onLost}.
+   *
+   * <p>The listener has its own thread and may block, in which case it may skip changes. Exceptions
+   * are logged. It is not told that this instance has stopped; see {@link #terminated}.
+   *
+   * @param listener receives true if the cluster is reachable
+   * @return the subscription, which ends with this instance
+   * @throws IllegalStateException if called in the body of a transaction
+   */
+  Subscription onReachabilityChange(Consumer<Boolean> listener);
+
+  /**
    * Adds an observer of all subsequent requests, for metrics or tracing.
    *
    * @param observer the observer
@@ -391,7 +425,8 @@ public interface Balsa extends AutoCloseable {
   /**
    * Returns a future that completes when this instance has stopped. It completes normally after
    * {@link #close}. It fails with the cause if a member cannot continue, for example with a {@link
-   * BalsaStartException} if it is fenced or too old for the cluster. Dependent actions may block.
+   * BalsaStartException} if it is fenced or too old for the cluster, and if the cluster rejects a
+   * {@linkplain ClientBuilder#lazy lazy} client. Dependent actions may block.
    *
    * @return a new future; completing or canceling it has no effect on this instance
    */

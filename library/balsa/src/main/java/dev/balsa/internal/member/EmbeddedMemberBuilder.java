@@ -14,6 +14,7 @@ import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.directory.Volume;
 import dev.balsa.net.Security;
+import dev.balsa.net.tls.TlsContext;
 import dev.balsa.net.tls.TlsFiles;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** The service provider behind {@link Balsa#builder}. */
@@ -125,6 +127,11 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
   }
 
   @Override
+  public MemberBuilder sslContext(SSLContext context) {
+    return set(config.tls(new TlsContext(context)));
+  }
+
+  @Override
   public MemberBuilder insecurePlaintext() {
     // A leftover development setting must not turn off TLS, whatever the order of the calls.
     return config.network().security() instanceof Security.Tls
@@ -198,6 +205,14 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
   public MemberBuilder maxRequestBytes(int bytes) {
     Check.range("maxRequestBytes", bytes, 1 << 10, 32 << 20);
     return set(config.settings(config.memberSettings().withCommandBytes(bytes)));
+  }
+
+  @Override
+  public MemberBuilder maxTxnOps(int operations) {
+    // Clients do not know the limit, and size their own transactions for the default.
+    Check.range("maxTxnOps", operations, StoreLimits.DEFAULT.txnOpsMax(), StoreLimits.TXN_OPS_MAX);
+    MemberSettings settings = config.memberSettings();
+    return set(config.settings(settings.withStore(settings.store().withTxnOpsMax(operations))));
   }
 
   @Override

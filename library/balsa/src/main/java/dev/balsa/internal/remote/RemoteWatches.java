@@ -58,7 +58,7 @@ final class RemoteWatches {
     loop.execute(() -> {
       watches.add(watch);
       if (isClosed) {
-        watch.fail(FailoverConnection.closed());
+        watch.fail(connection.closed());
       } else {
         watch.start();
       }
@@ -130,7 +130,7 @@ final class RemoteWatches {
   void close() {
     isClosed = true;
     reopen();
-    List.copyOf(watches).forEach(watch -> watch.fail(FailoverConnection.closed()));
+    List.copyOf(watches).forEach(watch -> watch.fail(connection.closed()));
   }
 
   private final class RemoteWatch implements Watch {

@@ -24,6 +24,8 @@ import org.springframework.util.unit.DataSize;
  * @param requireExactlyOnce Whether the client fails to start if the server is etcd, which cannot
  *     apply a resent write exactly once.
  * @param discoverEndpoints Whether the client also uses the URLs that the members advertise.
+ * @param lazy Whether the client connects in the background, so that the application starts while
+ *     the cluster is down.
  * @param members Addresses (host:port) of all members, in the order of their IDs. Selects an
  *     embedded member.
  * @param id ID of this member, which is its position in balsa.members, starting at 1.
@@ -40,6 +42,7 @@ import org.springframework.util.unit.DataSize;
  * @param memoryQuota Maximum memory for the changes of one write. Also limits the leases.
  * @param storeMemory Size up to which this member keeps the store on the heap instead of in files.
  * @param storeCache Size of this member's cache for a store in files.
+ * @param maxTxnOps Number of keys that a transaction on this member can read, and can write.
  * @param tls PEM files of the member or the client.
  * @param requestTimeout Time after which a request fails.
  * @param leaseTtl Time for which the locks of a failed instance remain held.
@@ -56,6 +59,7 @@ record BalsaProperties(
     @Nullable String password,
     boolean requireExactlyOnce,
     boolean discoverEndpoints,
+    boolean lazy,
     @DefaultValue List<String> members,
     @Nullable Long id,
     @Nullable StatefulSet statefulSet,
@@ -71,6 +75,7 @@ record BalsaProperties(
     @Nullable DataSize memoryQuota,
     @Nullable DataSize storeMemory,
     @Nullable DataSize storeCache,
+    @Nullable Integer maxTxnOps,
     @Nullable Tls tls,
     @Nullable Duration requestTimeout,
     @Nullable Duration leaseTtl,
@@ -171,6 +176,9 @@ record BalsaProperties(
     if (discoverEndpoints) {
       builder.discoverEndpoints();
     }
+    if (lazy) {
+      builder.lazy(true);
+    }
     ifSet(requestTimeout, builder::requestTimeout);
     ifSet(leaseTtl, builder::leaseTtl);
     ifSet(namespace, name -> builder.namespace(resolved(name, "namespace")));
@@ -216,6 +224,7 @@ record BalsaProperties(
     ifSet(memoryQuota, size -> builder.memoryQuotaBytes(size.toBytes()));
     ifSet(storeMemory, size -> builder.storeMemoryBytes(size.toBytes()));
     ifSet(storeCache, size -> builder.storeCacheBytes(size.toBytes()));
+    ifSet(maxTxnOps, builder::maxTxnOps);
     ifSet(requestTimeout, builder::requestTimeout);
     ifSet(leaseTtl, builder::leaseTtl);
     ifSet(namespace, name -> builder.namespace(resolved(name, "namespace")));
