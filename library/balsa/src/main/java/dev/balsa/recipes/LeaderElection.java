@@ -130,7 +130,8 @@ public interface LeaderElection extends AutoCloseable {
 
   /**
    * Gives up leadership, if this candidate has it, and campaigns again behind all other candidates.
-   * Returns immediately. The next leader starts when {@code onFollower} has returned.
+   * Returns immediately, and interrupts an {@code onLeader} listener that is still running, unless
+   * it is the caller. The next leader starts when {@code onFollower} has returned.
    */
   void resign();
 

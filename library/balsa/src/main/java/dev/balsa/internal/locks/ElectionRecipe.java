@@ -191,6 +191,9 @@ public final class ElectionRecipe implements LeaderElection {
   @Override
   public void resign() {
     callbacks.leads(0);
+    if (!callbacks.isCallbackThread()) {
+      callbacks.interruptOnLeader();
+    }
     changed.raise();
   }
 

@@ -67,7 +67,8 @@ final class GrantedLease {
   /** Returns whether the lease is guaranteed to exist. Once false, it stays false. */
   boolean isValid() {
     if (lossReason == null && !acknowledged.covers(threads.wallMillis(), threads.nanos())) {
-      lose("this process could not renew its lease in time");
+      lose(
+          "the lease was not renewed in time, because this process was paused or the cluster was unreachable");
     } else if (lossReason == null && restores != requests.backend().restores()) {
       // The backup may have keys that were deleted since, which this lease would keep forever.
       lose("the cluster was restored from a backup");

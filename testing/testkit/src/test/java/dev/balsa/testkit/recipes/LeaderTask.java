@@ -7,7 +7,7 @@ import dev.balsa.recipes.LeaderElection;
 /** Runs some work in one process at a time. */
 final class LeaderTask implements AutoCloseable {
   interface Work {
-    void takeLeadership(Hold hold) throws InterruptedException;
+    void takeLeadership(Hold hold) throws Exception;
   }
 
   private final LeaderElection election;
@@ -22,9 +22,15 @@ final class LeaderTask implements AutoCloseable {
     try {
       work.takeLeadership(hold);
     } catch (InterruptedException stopped) {
-      // Leadership was lost, or the election was closed.
+      // Leadership was lost or given up.
+    } catch (Exception failure) {
+      throw new IllegalStateException("the leader's work has failed", failure);
     }
     election.resign(); // like autoRequeue(); call close() instead to lead only once
+  }
+
+  void interruptLeadership() {
+    election.resign();
   }
 
   @Override

@@ -116,6 +116,18 @@ class MigratingPageTest {
   }
 
   @Test
+  void interruptingLeadershipStopsWorkThatNeverReturns(TestCluster cluster) {
+    Balsa observer = cluster.client();
+    LeaderTask first = startReports(cluster.client());
+    cluster.advance(ofSeconds(1));
+    observer.election("reports").campaign("other");
+    cluster.advance(ofSeconds(1));
+    first.interruptLeadership();
+    cluster.advance(ofSeconds(1));
+    assertThat(observer.election("reports").candidates()).containsExactly("other", "billing-1");
+  }
+
+  @Test
   void workThatReturnsPassesLeadershipOnAndWorkThatLosesItIsInterrupted(TestCluster cluster) {
     List<String> turns = new ArrayList<>();
     AtomicInteger working = new AtomicInteger();
