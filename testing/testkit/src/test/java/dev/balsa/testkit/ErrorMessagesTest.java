@@ -43,7 +43,7 @@ class ErrorMessagesTest {
     calls.put("async/1", () -> balsa.map("async", Long.class).putAsync("1", 1L).join());
     calls.put("codes/ann", () -> balsa.map("codes", Long.class).put("ann", 1L, WAIT));
     calls.put("prices", () -> balsa.map("prices", Long.class).near(WAIT).get("tea"));
-    calls.put("stock", () -> balsa.map("stock", Long.class).listen(change -> {}));
+    calls.put("stock", () -> balsa.map("stock", Long.class).size());
     calls.put("carts", () -> balsa.map("carts", Long.class).clear());
     calls.put("tags", () -> balsa.set("tags", String.class).add("new"));
     calls.put("jobs", () -> balsa.deque("jobs", Long.class).addLast(1L));

@@ -14,7 +14,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Changes the members, leader or level, and blocks until the outcome is known. Thread-safe. */
-record MembershipChanges(RaftNode node, ApplicationThreads threads) {
+final class MembershipChanges {
+  private final RaftNode node;
+  private final ApplicationThreads threads;
+
+  /** The node retains every future that it returns for its termination, so requests share one. */
+  private final CompletableFuture<?> terminated;
+
+  MembershipChanges(RaftNode node, ApplicationThreads threads) {
+    this.node = node;
+    this.threads = threads;
+    this.terminated = node.terminated();
+  }
+
   void addVoter(Member added) {
     request(Kind.ADD_VOTER, added.id(), added.address());
   }
@@ -56,7 +68,7 @@ record MembershipChanges(RaftNode node, ApplicationThreads threads) {
             new ChangeRequest(kind, id, address), ChangeOptions.within(timeoutMillis));
     try {
       // The node limits the wait.
-      await(CompletableFuture.anyOf(members, node.terminated()));
+      await(CompletableFuture.anyOf(members, terminated));
     } catch (UnknownOutcomeException stopped) {
       // A member that has removed itself stops right after the request has succeeded.
       if (!members.isDone()) {

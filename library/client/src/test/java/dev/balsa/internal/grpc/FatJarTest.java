@@ -10,6 +10,7 @@ import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -70,7 +71,8 @@ class FatJarTest {
                   .directory(directory)
                   .requestTimeout(Await.TIMEOUT)
                   .start();
-          ClientPort port = ClientPort.open(member, new InetSocketAddress("127.0.0.1", 0));
+          ClientPort port =
+              ClientPort.open(member, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
           Balsa client =
               Balsa.client("localhost:" + port.address().getPort())
                   .requestTimeout(Await.TIMEOUT)

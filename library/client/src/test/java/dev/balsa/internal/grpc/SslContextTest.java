@@ -16,6 +16,7 @@ import dev.balsa.server.ClientPort;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -32,8 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Members and client ports whose keys are in a key store. */
 @SystemTest
 class SslContextTest {
-  private static final Instant NOW = Instant.now();
-
   private final SelfSignedCa ca = authority("ours");
   private final String[] addresses = {address(), address()};
 
@@ -91,7 +90,9 @@ class SslContextTest {
   void aClientPortServesOnlyClientsWithATrustedCertificate() throws Exception {
     SSLContext server = context(ca.issue("port", "", List.of("127.0.0.1")));
     try (BalsaMember member = member(1).members(addresses[0]).start();
-        var port = ClientPort.openTls(member, new InetSocketAddress("127.0.0.1", 0), server)) {
+        var port =
+            ClientPort.openTls(
+                member, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), server)) {
       ClientBuilder builder =
           Balsa.client("127.0.0.1:" + port.address().getPort()).requestTimeout(Await.TIMEOUT);
       try (Balsa client = builder.sslContext(context(issue(ca, 9))).connect()) {
@@ -129,7 +130,8 @@ class SslContextTest {
   }
 
   private static SelfSignedCa authority(String name) {
-    return SelfSignedCa.create(name, NOW.minusSeconds(3600), NOW.plusSeconds(3600));
+    Instant now = Instant.now();
+    return SelfSignedCa.create(name, now.minusSeconds(3600), now.plusSeconds(3600));
   }
 
   private static Issued issue(SelfSignedCa issuer, int id) {

@@ -13,6 +13,7 @@ import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -212,7 +213,7 @@ class BalsaAutoConfigurationTest {
 
   @Test
   void aLazyClientStartsWhileTheClusterIsDown() {
-    var port = new InetSocketAddress("127.0.0.1", Ports.reserve());
+    var port = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve());
     try (ConfigurableApplicationContext context =
         SpringApplication.run(
             Application.class,

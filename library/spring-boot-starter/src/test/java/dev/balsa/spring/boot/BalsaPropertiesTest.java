@@ -4,18 +4,24 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.Balsa;
 import dev.balsa.ClientBuilder;
 import dev.balsa.MemberBuilder;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Proxy;
 import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.BeanUtils;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -23,6 +29,7 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.test.util.ReflectionTestUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -114,11 +121,35 @@ class BalsaPropertiesTest {
         .hasMessageContaining("balsa.tls.private-key");
   }
 
+  /** Runs the test below in a loader that has the class path without the client. */
+  @Test
+  void aMissingClientIsReported() throws Exception {
+    List<URL> urls = new ArrayList<>();
+    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+      urls.add(Path.of(entry).toUri().toURL());
+    }
+    Class<?> builder = Balsa.client("a:1").getClass();
+    String client = builder.getProtectionDomain().getCodeSource().getLocation().getPath();
+    urls.removeIf(url -> url.getPath().equals(client));
+    Thread thread = Thread.currentThread();
+    ClassLoader previous = thread.getContextClassLoader();
+    try (var loader =
+        new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+      thread.setContextClassLoader(loader);
+      ReflectionTestUtils.invokeMethod(
+          BeanUtils.instantiateClass(loader.loadClass(getClass().getName())),
+          "aMistakeStopsTheStartWithAnAnalysis",
+          "endpoints[0]=a:1",
+          "Add the dependency dev.balsa:balsa-client");
+    } finally {
+      thread.setContextClassLoader(previous);
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({
     "endpoints=a:1 members[0]=b:2, but balsa.members selects an embedded member",
     "endpoints=a:1 stateful-set.service-domain=d, but balsa.stateful-set selects",
-    "endpoints[0]=a:1, Add the dependency dev.balsa:balsa-client",
     "members=a:1 directory=d, require balsa.id",
     "members=a:1 id=1, require balsa.directory",
     "stateful-set.port=1 directory=d, require balsa.stateful-set.service-domain",

@@ -105,6 +105,7 @@ class RecoveryRoundsTest {
     "clients isolated, 70, held lost lost" // longer than a session lasts
   })
   void serviceIsTheSameAfterEveryOutage(String fault, int seconds, String locks) throws Exception {
+    int firstLeader = cluster.leader();
     List<Object> observed =
         Rounds.repeat(
             List.of(clients, cluster.member(1)),
@@ -121,6 +122,9 @@ class RecoveryRoundsTest {
               for (Application each : applications) {
                 held.add(each.afterOutage(holds.removeFirst()));
               }
+              // A leader retains more than a follower, so all rounds must end in the same roles.
+              cluster.member(cluster.leader()).transferLeadership(firstLeader);
+              cluster.advance(ofSeconds(1));
               return List.of(String.join(" ", held), gauges());
             },
             MAY_GROW);
