@@ -23,9 +23,26 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client whose lease outlasts the restore of its cluster from a backup. */
+/** Clients that run before their cluster starts, and while it is restored from a backup. */
 @SystemTest
-class RestoredClientTest {
+class ClientOutageTest {
+  @Test
+  void lazyClientRegistersAndFollowsBeforeClusterExists(@TempDir Path directory) throws Exception {
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve());
+    AtomicReference<Map<String, String>> followed = new AtomicReference<>();
+    var builder = ContractSuite.client(List.of(address)).requestTimeout(Duration.ofSeconds(2));
+    try (Balsa client = builder.lazy(true).connect()) {
+      DistributedMap<String, String> map = client.map("m", String.class);
+      map.follow(followed::set);
+      assertThat(map.register("k", "v").hold()).isNull();
+      MemberConfig cluster = MemberConfig.at("127.0.0.1:" + Ports.reserve());
+      try (EmbeddedMember member = cluster.directory(directory).start(1);
+          var _ = ClientPort.open(member, address)) {
+        Await.until("the entry appears", () -> Map.of("k", "v").equals(followed.get()));
+      }
+    }
+  }
+
   @Test
   void keysFromBackupGiveWayToWhatClientHoldsNow(@TempDir Path directory) throws Exception {
     MemberConfig cluster = MemberConfig.at("127.0.0.1:" + Ports.reserve());
@@ -36,7 +53,7 @@ class RestoredClientTest {
     try (former;
         formerPort;
         Balsa client =
-            ContractSuite.client(List.of(address)).leaseTtl(Duration.ofHours(1)).connect()) {
+            ContractSuite.client(List.of(address)).leaseTtl(Duration.ofMinutes(10)).connect()) {
       DistributedMap<String, String> map = client.map("m", String.class);
       map.follow(followed::set);
       map.put("plain", "old");
