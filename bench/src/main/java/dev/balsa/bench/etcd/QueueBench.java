@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
       "Measures receive on a queue with many waiting elements, relative to one with none.",
       "The library's client uses one member of etcd, and then one of Balsa. The waiting elements"
           + " are either delayed by 1 to 25 hours or available. Exits with status 1 if delayed"
-          + " elements more than double the median time."
+          + " elements more than double the median time. Takes about three minutes."
     })
 public final class QueueBench extends Benchmark {
   private static final int ROUNDS = 300;
