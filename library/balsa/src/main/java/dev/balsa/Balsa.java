@@ -21,6 +21,7 @@ import dev.balsa.recipes.Subscription;
 import dev.balsa.recipes.Transaction;
 import dev.balsa.telemetry.RequestObserver;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
@@ -384,6 +385,23 @@ public interface Balsa extends AutoCloseable {
    * @return a future that completes with the result or the exception of the code
    */
   <R extends @Nullable Object> CompletableFuture<R> async(Callable<R> call);
+
+  /**
+   * Returns the wall clock of this process. It is the system's clock, except in the test kit, where
+   * it shows simulated time. It is not synchronized with other processes.
+   *
+   * @return the clock, with a resolution of one millisecond
+   */
+  InstantSource clock();
+
+  /**
+   * Suspends the current thread like {@link Thread#sleep(Duration)}. In the test kit, it waits in
+   * simulated time, and lets other threads run.
+   *
+   * @param duration the minimum time to sleep; zero or less means none
+   * @throws InterruptedException if the thread is interrupted on entry or while sleeping
+   */
+  void sleep(Duration duration) throws InterruptedException;
 
   /**
    * Waits until the cluster serves requests, that is, until a majority has elected a leader.

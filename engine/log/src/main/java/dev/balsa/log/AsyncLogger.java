@@ -1,6 +1,7 @@
 package dev.balsa.log;
 
 import java.util.ResourceBundle;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,8 @@ public final class AsyncLogger implements System.Logger {
   private static final DroppingExecutor WRITER =
       new DroppingExecutor("balsa-logger", LINES_MAX, AsyncLogger::dropped);
 
+  private static volatile BooleanSupplier isDirect = () -> false;
+
   private final System.Logger target;
   private final DroppingExecutor writer;
 
@@ -34,6 +37,24 @@ public final class AsyncLogger implements System.Logger {
   /** Returns the logger with the given name. */
   public static System.Logger of(String name) {
     return new AsyncLogger(System.getLogger(name), WRITER);
+  }
+
+  /**
+   * Lets threads bypass the queue. A simulation needs the lines of its threads in order and on the
+   * thread that has logged them.
+   *
+   * @param condition returns whether the calling thread calls the application's logger itself
+   */
+  public static void writeDirectlyIf(BooleanSupplier condition) {
+    isDirect = condition;
+  }
+
+  private void write(Runnable line) {
+    if (isDirect.getAsBoolean()) {
+      line.run();
+    } else {
+      writer.execute(1, line);
+    }
   }
 
   /** Waits up to the given time for all queued lines to reach the application's logger. */
@@ -67,8 +88,7 @@ public final class AsyncLogger implements System.Logger {
   public void log(
       Level level, @Nullable ResourceBundle bundle, String text, @Nullable Throwable thrown) {
     if (isLoggable(level)) {
-      writer.execute(
-          1,
+      write(
           usesJul()
               ? JulRecords.publisher(getName(), level, bundle, text, thrown, null)
               : () -> target.log(level, bundle, text, thrown));
@@ -82,8 +102,7 @@ public final class AsyncLogger implements System.Logger {
       String format,
       @Nullable Object @Nullable ... parameters) {
     if (isLoggable(level)) {
-      writer.execute(
-          1,
+      write(
           usesJul()
               ? JulRecords.publisher(getName(), level, bundle, format, null, parameters)
               : () -> target.log(level, bundle, format, parameters));

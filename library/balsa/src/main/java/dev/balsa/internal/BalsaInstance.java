@@ -21,6 +21,7 @@ import dev.balsa.internal.locks.QueueConsumer;
 import dev.balsa.internal.locks.QueueKeys;
 import dev.balsa.internal.locks.ReadWriteLockRecipe;
 import dev.balsa.internal.locks.RecipeContext;
+import dev.balsa.internal.locks.Retries;
 import dev.balsa.internal.locks.SemaphoreRecipe;
 import dev.balsa.internal.locks.SharedLease;
 import dev.balsa.internal.machine.MachineRecipe;
@@ -29,6 +30,8 @@ import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.AsyncCall;
+import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.Signal;
 import dev.balsa.recipes.DistributedBarrier;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedDeque;
@@ -45,6 +48,8 @@ import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.recipes.Transaction;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -214,6 +219,20 @@ public abstract class BalsaInstance implements Balsa {
       String name, TypeToken<C> commandType, TypeToken<R> resultType) {
     return MachineRecipe.of(
         requests, name, commandType.type(), resultType.type(), this::machineFailure);
+  }
+
+  @Override
+  public InstantSource clock() {
+    return () -> Instant.ofEpochMilli(requests.threads().wallMillis());
+  }
+
+  @Override
+  public void sleep(Duration duration) throws InterruptedException {
+    Retries.throwIfInterrupted();
+    Deadline deadline = Deadline.after(requests.threads(), duration);
+    while (!deadline.hasExpired()) {
+      new Signal().await(deadline);
+    }
   }
 
   @Override

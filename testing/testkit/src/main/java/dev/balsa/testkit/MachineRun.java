@@ -3,9 +3,6 @@ package dev.balsa.testkit;
 import dev.balsa.BalsaMember;
 import dev.balsa.Machine;
 import dev.balsa.core.Bytes;
-import dev.balsa.exception.RejectedException;
-import dev.balsa.exception.RejectedException.Reason;
-import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.machine.MachineType;
 import dev.balsa.internal.machine.MachineTypes;
 import dev.balsa.internal.member.MemberConfig;
@@ -40,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable Object, S> {
   private static final int FAULTS = 4;
+  private static final int OUTAGE_MILLIS_MAX = 3_000;
   private static final int COMMANDS = 5;
   private static final int TRACE_LINES = 50;
 
@@ -128,14 +126,12 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
     if (hasPlainConstructor()) {
       SecondJvm.compare(machineClass, type, someCommands());
     }
-    for (long seed = seeds.firstSeed; seed <= seeds.lastSeed; seed++) {
+    for (long seed : seeds.seeds()) {
       try {
         runSeed(seed, null);
       } catch (AssertionError | RuntimeException broken) {
-        throw new AssertionError(
-            "seed %d: %s; replay with -Dbalsa.seed=%d%nLast trace lines:%n%s"
-                .formatted(seed, broken.getMessage(), seed, trace(seed)),
-            broken);
+        throw seeds.failure(
+            seed, broken, "Last trace lines:" + System.lineSeparator() + trace(seed));
       }
     }
   }
@@ -184,14 +180,16 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
       // Commands would wait for a member that crashed before it announced its schema.
       cluster.advance(Duration.ofSeconds(1));
       first.forEach(cluster.member(leader).machine(machineClass)::apply);
-      RandomFaults faults = new RandomFaults(cluster, random);
+      RandomFaults faults = new RandomFaults(cluster, random, line -> {});
       for (int fault = 0; fault < FAULTS && broken.isEmpty(); fault++) {
         for (int client = 0; client < clients; client++) {
           BalsaMember member = cluster.member(1 + client % cluster.size());
           long own = random.nextLong();
           var unused = member.async(() -> send(member, new Random(own), broken));
         }
-        faults.next();
+        faults.strike(
+            new Host(cluster, Host.Kind.MEMBER, 1 + random.nextInt(cluster.size()), null),
+            () -> cluster.advance(Duration.ofMillis(random.nextInt(OUTAGE_MILLIS_MAX))));
       }
       if (broken.isEmpty()) {
         cluster.settle();
@@ -215,18 +213,12 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
         sent++;
         member.machine(machineClass).apply(next.apply(random));
       } catch (RuntimeException e) {
-        if (!isCausedByFault(e)) {
+        if (!RandomFaults.couldCause(e)) {
           broken.add(new AssertionError(e.getMessage(), e));
         }
       }
     }
     return sent;
-  }
-
-  private static boolean isCausedByFault(RuntimeException failure) {
-    return failure instanceof RejectedException rejected
-        ? rejected.reason() != Reason.TOO_LARGE && rejected.reason() != Reason.FAILED_PRECONDITION
-        : failure instanceof UnknownOutcomeException;
   }
 
   private void watch(SimulatedMember member, List<AssertionError> broken) {

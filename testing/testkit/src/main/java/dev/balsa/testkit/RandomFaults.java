@@ -1,53 +1,66 @@
 package dev.balsa.testkit;
 
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RejectedException.Reason;
+import dev.balsa.exception.UnknownOutcomeException;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** Injects random crashes, pauses, partitions and slow disks. */
-final class RandomFaults {
-  private static final int OUTAGE_MILLIS_MAX = 3_000;
+/**
+ * Injects random crashes, pauses, partitions, slow disks and unreliable connections.
+ *
+ * @param log receives a line for the beginning and the end of each fault
+ */
+record RandomFaults(TestCluster cluster, RandomGenerator random, Consumer<String> log) {
   private static final int SYNC_MILLIS_MAX = 100;
+  private static final double CLIENT_FAULT_RATE = 0.3;
 
-  private final TestCluster cluster;
-  private final RandomGenerator random;
-
-  RandomFaults(TestCluster cluster, RandomGenerator random) {
-    this.cluster = cluster;
-    this.random = random;
+  /** Returns whether an exception can be the result of a fault rather than of a mistake. */
+  static boolean couldCause(RuntimeException failure) {
+    return failure instanceof RejectedException rejected
+        ? rejected.reason() != Reason.TOO_LARGE && rejected.reason() != Reason.FAILED_PRECONDITION
+        : failure instanceof UnknownOutcomeException;
   }
 
-  /** Injects one fault on one member and reverts it after a delay, except for a slow disk. */
-  void next() {
-    int member = 1 + random.nextInt(cluster.size());
+  /**
+   * Injects one fault on a host and reverts it, except for a slow disk.
+   *
+   * @param outage runs while the fault lasts
+   */
+  void strike(Host host, Runnable outage) {
     switch (random.nextInt(5)) {
-      case 0 -> {
-        cluster.kill(member);
-        pass();
-        cluster.start(member);
-      }
-      case 1 -> {
-        cluster.powerOff(member);
-        pass();
-        cluster.start(member);
-      }
-      case 2 -> {
-        cluster.pause(member);
-        pass();
-        cluster.resume(member);
-      }
-      case 3 -> {
-        cluster.isolate(member);
-        pass();
-        cluster.heal();
-      }
-      default -> {
-        cluster.slowDisk(member, Duration.ofMillis(random.nextInt(SYNC_MILLIS_MAX)));
-        pass();
-      }
+      case 0 -> during(host, "is killed", host::kill, outage, "restarts", host::start);
+      case 1 -> during(host, "loses power", host::powerOff, outage, "restarts", host::start);
+      case 2 -> during(host, "pauses", host::pause, outage, "resumes", host::resume);
+      case 3 -> during(host, "is isolated", host::isolate, outage, "is reconnected", cluster::heal);
+      default -> degrade(host, outage);
     }
   }
 
-  private void pass() {
-    cluster.advance(Duration.ofMillis(random.nextInt(OUTAGE_MILLIS_MAX)));
+  private void degrade(Host host, Runnable outage) {
+    if (host.isMember()) {
+      int millis = random.nextInt(SYNC_MILLIS_MAX);
+      log.accept(host + " needs " + millis + " ms longer for each sync");
+      cluster.slowDisk(host.number(), Duration.ofMillis(millis));
+      outage.run();
+    } else {
+      during(
+          "the clients' network",
+          "loses messages",
+          () -> cluster.setClientFaultRate(CLIENT_FAULT_RATE),
+          outage,
+          "recovers",
+          () -> cluster.setClientFaultRate(0));
+    }
+  }
+
+  private void during(
+      Object subject, String fault, Runnable begin, Runnable outage, String remedy, Runnable end) {
+    log.accept(subject + " " + fault);
+    begin.run();
+    outage.run();
+    log.accept(subject + " " + remedy);
+    end.run();
   }
 }

@@ -1,24 +1,29 @@
 package dev.balsa.testkit;
 
 import dev.balsa.Machine;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the randomized runs of a {@link SeedTest}, which receives it as a parameter. */
 public final class SeedRun {
   final int members;
-  final long firstSeed;
-  final long lastSeed;
+  private final String test;
+  private final long firstSeed;
+  private final long lastSeed;
 
   /**
    * Creates runs for the seeds from 1.
    *
+   * @param test the name of the test, as in {@code BankTest#preservesTotal}
    * @param only the single seed to run instead, or 0
    */
-  SeedRun(int members, int seeds, long only) {
+  SeedRun(String test, int members, int seeds, long only) {
     if (seeds < 1) {
       throw new IllegalArgumentException("the number of seeds must be positive, not " + seeds);
     }
+    this.test = test;
     this.members = TestCluster.checked(members);
     this.firstSeed = only == 0 ? 1 : only;
     this.lastSeed = only == 0 ? seeds : only;
@@ -37,5 +42,50 @@ public final class SeedRun {
   public <M extends Machine<C, R, S>, C, R extends @Nullable Object, S>
       MachineRun<M, C, R, S> machine(Supplier<M> factory) {
     return new MachineRun<>(this, factory);
+  }
+
+  /**
+   * Tests an application, once for each seed.
+   *
+   * {@snippet :
+   * run.application(app -> {
+   *   List<Long> numbers = new ArrayList<>(); // stands for a system outside the processes
+   *   app.clients(3, balsa -> numbers.add(balsa.lock("a").acquire().token()));
+   *   app.always("the tokens differ", () -> Set.copyOf(numbers).size() == numbers.size());
+   * });
+   * }
+   *
+   * <p>What the processes print or log is not shown, except for the last lines before a failure.
+   *
+   * @param description adds the processes and properties. It is called for each seed, and must
+   *     create the objects that they share, so that no seed depends on an earlier one
+   * @throws AssertionError if a property does not hold, an {@link Application} throws, or a thread
+   *     waits outside Balsa. The message has a timeline, and says how to repeat the seed
+   */
+  public void application(Consumer<ApplicationRun> description) {
+    OutputCapture capture = new OutputCapture();
+    try (capture) {
+      for (long seed : seeds()) {
+        ApplicationRun run = new ApplicationRun(members, seed);
+        description.accept(run);
+        Timeline timeline = new Timeline();
+        try {
+          run.run(timeline);
+        } catch (AssertionError | RuntimeException broken) {
+          throw failure(seed, broken, timeline.untilFailure());
+        }
+      }
+    }
+  }
+
+  long[] seeds() {
+    return LongStream.rangeClosed(firstSeed, lastSeed).toArray();
+  }
+
+  AssertionError failure(long seed, Throwable cause, String history) {
+    return new AssertionError(
+        "seed %d: %s%n%s%nRepeat it with: mvn test -Dtest='%s' -Dbalsa.seed=%d"
+            .formatted(seed, cause.getMessage(), history, test, seed),
+        cause);
   }
 }

@@ -14,6 +14,12 @@ final class SeedRunExtension implements ParameterResolver {
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext test) {
     SeedTest wanted = test.getRequiredTestMethod().getAnnotation(SeedTest.class);
-    return new SeedRun(wanted.members(), wanted.seeds(), Long.getLong("balsa.seed", 0));
+    String className = test.getRequiredTestClass().getName();
+    String name =
+        className.substring(className.lastIndexOf('.') + 1)
+            + "#"
+            + test.getRequiredTestMethod().getName();
+    int seeds = Integer.getInteger("balsa.seeds", wanted.seeds());
+    return new SeedRun(name, wanted.members(), seeds, Long.getLong("balsa.seed", 0));
   }
 }

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Marks a JUnit test that receives a {@link SeedRun}, which runs a cluster under random faults once
- * for each seed. The system property {@code balsa.seed} selects a single seed, to replay a failure.
+ * for each seed. The system property {@code balsa.seed} selects a single seed, to replay a failure,
+ * and {@code balsa.seeds} replaces the number of seeds.
  */
 @Test
 @Target(ElementType.METHOD)

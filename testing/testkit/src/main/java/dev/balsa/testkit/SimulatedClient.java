@@ -59,6 +59,11 @@ final class SimulatedClient implements SimulatedProcess {
   }
 
   @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
   public boolean isAlive() {
     return isAlive;
   }

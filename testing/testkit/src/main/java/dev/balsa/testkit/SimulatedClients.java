@@ -39,7 +39,11 @@ final class SimulatedClients {
    * @param namespace the namespace of the client, or null for none
    */
   RemoteBalsa connect(boolean isEtcd, @Nullable String namespace) {
-    String name = "client-" + (clients.size() + 1);
+    return connect(isEtcd, namespace, "client-" + (clients.size() + 1));
+  }
+
+  /** Like {@link #connect(boolean, String)}, for a client with the given name. */
+  RemoteBalsa connect(boolean isEtcd, @Nullable String namespace, String name) {
     var process = new SimulatedClient(scheduler, name, random.nextLong(1L << 50));
     var client =
         new RemoteBalsa(
@@ -53,6 +57,10 @@ final class SimulatedClients {
                 namespace));
     clients.put(client, process);
     return client;
+  }
+
+  int leaseSeconds() {
+    return settings.leaseSeconds();
   }
 
   SimulatedClient process(Balsa client) {

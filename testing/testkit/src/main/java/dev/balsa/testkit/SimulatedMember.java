@@ -50,6 +50,11 @@ final class SimulatedMember implements RunningMember, SimulatedProcess {
   }
 
   @Override
+  public String name() {
+    return "member " + id();
+  }
+
+  @Override
   public long clockNanos() {
     return machine.clockNanos();
   }

@@ -65,6 +65,7 @@ final class SimulatedMembers {
     this.namespace = initial.part().namespace();
     this.world = new Run(adapted(plan, settings), trace).world();
     this.scheduler = new ThreadScheduler(world);
+    BlockedThreads.watch(scheduler);
     this.clients = new SimulatedClients(scheduler, settings, plan.seed());
     world.program(this::machines);
     world.onStart(this::started);

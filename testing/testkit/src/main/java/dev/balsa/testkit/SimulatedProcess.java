@@ -2,6 +2,9 @@ package dev.balsa.testkit;
 
 /** A simulated process that runs application threads: a member or a client. */
 interface SimulatedProcess {
+  /** Returns the name for messages, such as "member 2". */
+  String name();
+
   boolean isAlive();
 
   /** Returns the time on the process's own clock. */

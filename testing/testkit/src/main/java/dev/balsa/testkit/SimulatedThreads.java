@@ -5,6 +5,7 @@ import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.internal.threads.Uninterruptibly;
 import dev.balsa.node.sessions.SessionTicker;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -14,12 +15,19 @@ import org.jspecify.annotations.Nullable;
 
 /** The application threads of one simulated process, which run in simulated time. */
 final class SimulatedThreads implements ApplicationThreads {
+  /** The wall-clock time at which every simulation starts. */
+  private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
+
   private final ThreadScheduler scheduler;
   private final SimulatedProcess member;
+
+  /** The wall clock is right when the process starts, and then drifts with its monotonic clock. */
+  private final long wallOffsetNanos;
 
   SimulatedThreads(ThreadScheduler scheduler, SimulatedProcess member) {
     this.scheduler = scheduler;
     this.member = member;
+    this.wallOffsetNanos = scheduler.nowNanos() - member.clockNanos();
   }
 
   long worldNanos() {
@@ -33,7 +41,7 @@ final class SimulatedThreads implements ApplicationThreads {
 
   @Override
   public long wallMillis() {
-    return TimeUnit.NANOSECONDS.toMillis(nanos());
+    return START.plusNanos(nanos() + wallOffsetNanos).toEpochMilli();
   }
 
   @Override

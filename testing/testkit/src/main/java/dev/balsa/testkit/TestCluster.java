@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Members are identified by IDs that start at 1. Methods throw {@link IllegalArgumentException}
  * for an unknown or removed member. Threads that the test starts may use the cluster; they run one
- * at a time.
+ * at a time. A thread that calls {@link Thread#sleep} in its turn fails the test, as does a
+ * callback or an asynchronous call that waits outside Balsa; use {@link Balsa#sleep}.
  */
 public final class TestCluster implements AutoCloseable {
   /** The maximum number of members, including those that have been removed. */
@@ -110,6 +111,32 @@ public final class TestCluster implements AutoCloseable {
   /** Returns the state machine of a running member. */
   <M extends dev.balsa.Machine<?, ?, ?>> M machine(int member, Class<M> type) {
     return members.running(member).process().machines().machine(type);
+  }
+
+  ThreadScheduler scheduler() {
+    return members.scheduler;
+  }
+
+  SimulatedProcess process(int member) {
+    return members.running(member).process();
+  }
+
+  SimulatedProcess process(Balsa client) {
+    return members.clients.process(client);
+  }
+
+  int leaseSeconds() {
+    return members.clients.leaseSeconds();
+  }
+
+  /** Returns the highest revision that a running member has applied. */
+  long revision() {
+    return members
+        .current()
+        .filter(this::isUp)
+        .mapToLong(member -> members.running(member).process().store().revision())
+        .max()
+        .orElse(0);
   }
 
   /** Waits until all members are running and have applied the same entries. */
@@ -239,6 +266,11 @@ public final class TestCluster implements AutoCloseable {
    */
   public Balsa client(String namespace) {
     return members.clients.connect(false, Objects.requireNonNull(namespace, "namespace"));
+  }
+
+  /** Starts a client with a name for messages. */
+  Balsa client(boolean isEtcd, String name) {
+    return members.clients.connect(isEtcd, members.namespace, name);
   }
 
   /**
@@ -451,8 +483,13 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private void sleep(long nanos) {
+    await(new CompletableFuture<>(), Duration.ofNanos(nanos));
+  }
+
+  /** Advances simulated time until a future has completed, or by the timeout. */
+  void await(CompletableFuture<?> future, Duration timeout) {
     try {
-      members.scheduler.await(null, new CompletableFuture<>(), nanos);
+      members.scheduler.await(null, future, timeout.toNanos());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -1,5 +1,6 @@
 package dev.balsa.testkit;
 
+import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
@@ -15,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +36,9 @@ final class ThreadScheduler {
   /** The wait limit; a longer wait indicates a hung test. */
   static final long WAIT_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
+  /** A longer timeout stands for none. */
+  private static final long TIMEOUT_NANOS_MAX = Long.MAX_VALUE / 4;
+
   private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
   /** The number of consecutive observations after which a thread is considered blocked. */
@@ -47,8 +53,13 @@ final class ThreadScheduler {
     }
   }
 
-  /** The member that owns the current thread, or null for test threads. */
-  private static final ThreadLocal<@Nullable SimulatedProcess> OWNER = new ThreadLocal<>();
+  private record Owner(ThreadScheduler scheduler, SimulatedProcess process) {}
+
+  private record Supervisor(
+      BiConsumer<SimulatedProcess, String> output, Consumer<SimulatedProcess> onWait) {}
+
+  /** The process that owns the current thread, or null for test threads. */
+  private static final ThreadLocal<@Nullable Owner> OWNER = new ThreadLocal<>();
 
   private final World world;
   private final SplittableRandom ids = new SplittableRandom(1);
@@ -56,6 +67,8 @@ final class ThreadScheduler {
   private final ArrayDeque<ApplicationThread> ready = new ArrayDeque<>();
   private final Set<ApplicationThread> waiting = new LinkedHashSet<>();
   private final Set<Thread> exited = Collections.newSetFromMap(new WeakHashMap<>());
+  private final Set<Thread> started = Collections.newSetFromMap(new WeakHashMap<>());
+  private volatile @Nullable Supervisor supervisor;
   private @Nullable Thread current = Thread.currentThread();
   private volatile boolean isInside;
   private volatile boolean isOver;
@@ -69,6 +82,42 @@ final class ThreadScheduler {
   }
 
   /**
+   * Reports what the threads of all processes do from now on. Those of a killed process are no
+   * longer unwound before the end, because their {@code finally} blocks would outlive it.
+   *
+   * @param output receives the lines that {@link OutputCapture} diverts
+   * @param onWait is called by a thread that is about to wait or to end; it must not wait itself
+   */
+  void supervise(BiConsumer<SimulatedProcess, String> output, Consumer<SimulatedProcess> onWait) {
+    supervisor = new Supervisor(output, onWait);
+  }
+
+  /** Returns the receiver of the calling thread's output, or null if it is not supervised. */
+  static @Nullable Consumer<String> output() {
+    Owner owner = OWNER.get();
+    Supervisor supervisor = owner == null ? null : owner.scheduler().supervisor;
+    if (owner == null || supervisor == null) {
+      return null;
+    }
+    // A thread that steps the simulation runs the code of any member.
+    return owner.scheduler().isInside || owner.scheduler().isOver
+        ? line -> {}
+        : line -> supervisor.output().accept(owner.process(), line);
+  }
+
+  private void beforeWait() {
+    Owner owner = OWNER.get();
+    Supervisor present = supervisor;
+    if (owner != null && present != null && !isOver) {
+      NonBlocking.run("a property", () -> present.onWait().accept(owner.process()));
+    }
+  }
+
+  private boolean isAbandoned(@Nullable SimulatedProcess process) {
+    return supervisor != null && process != null && !process.isAlive() && !isOver;
+  }
+
+  /**
    * Waits for a future while other threads run.
    *
    * @param nanos the timeout, in simulated time
@@ -76,6 +125,9 @@ final class ThreadScheduler {
    */
   boolean await(@Nullable SimulatedProcess member, CompletableFuture<?> future, long nanos)
       throws InterruptedException {
+    if (!future.isDone()) {
+      beforeWait();
+    }
     enter();
     if (future.isDone()) {
       return true;
@@ -85,8 +137,9 @@ final class ThreadScheduler {
       member.checkAlive(isOwn);
     }
     ApplicationThread applicationThread = ApplicationThread.current(member);
-    boolean isLimited = nanos < WAIT_NANOS_MAX;
-    long untilNanos = world.nowNanos() + Math.clamp(nanos, 0, WAIT_NANOS_MAX);
+    long nanosMax = isOwn ? TIMEOUT_NANOS_MAX : WAIT_NANOS_MAX;
+    boolean isLimited = nanos < nanosMax;
+    long untilNanos = world.nowNanos() + Math.clamp(nanos, 0, nanosMax);
     synchronized (this) {
       waiting.add(applicationThread);
     }
@@ -152,6 +205,20 @@ final class ThreadScheduler {
     return OWNER.get() != null;
   }
 
+  /** Returns whether a thread belongs to a process of this simulation. */
+  synchronized boolean isOwn(Thread thread) {
+    return started.contains(thread);
+  }
+
+  /** Returns the thread whose turn it is, if any. */
+  synchronized @Nullable Thread current() {
+    return current;
+  }
+
+  boolean isOver() {
+    return isOver;
+  }
+
   /** Returns the next ID of a deterministic sequence. */
   synchronized long randomId() {
     return ids.nextLong(1, Long.MAX_VALUE);
@@ -194,7 +261,7 @@ final class ThreadScheduler {
     }
   }
 
-  private static boolean isWaiting(Thread thread) {
+  static boolean isWaiting(Thread thread) {
     return switch (thread.getState()) {
       case WAITING, TIMED_WAITING, BLOCKED, TERMINATED -> true;
       case NEW, RUNNABLE -> false;
@@ -204,10 +271,11 @@ final class ThreadScheduler {
   /** Starts a thread, which is scheduled after the threads that are already runnable. */
   Thread start(SimulatedProcess member, String name, Runnable task) {
     ApplicationThread made = new ApplicationThread(member);
-    Thread thread = Thread.ofVirtual().name(name).unstarted(() -> run(made, task));
+    Thread thread = Thread.ofVirtual().name(name).unstarted(() -> run(member, made, task));
     made.of(thread);
     synchronized (this) {
-      if (!isOver) {
+      if (!isOver && !isAbandoned(member)) {
+        started.add(thread);
         made.wake();
         ready.add(made);
         thread.start();
@@ -216,12 +284,13 @@ final class ThreadScheduler {
     return thread;
   }
 
-  private void run(ApplicationThread me, Runnable task) {
+  private void run(SimulatedProcess process, ApplicationThread me, Runnable task) {
     awaitTurn(me);
-    OWNER.set(me.member);
+    OWNER.set(new Owner(this, process));
     try {
       if (!isOver) {
         task.run();
+        beforeWait();
       }
     } catch (Ended e) {
       // Exit silently, as if the process had been killed.
@@ -318,10 +387,20 @@ final class ThreadScheduler {
       if (!isOwn()) {
         throw e;
       }
-      failure.set(e);
-      end();
+      fail(e);
       throw new Ended();
     }
+  }
+
+  /** Ends the simulation with a failure that the test then throws, unless it is already over. */
+  void fail(Throwable cause) {
+    synchronized (this) {
+      if (isOver) {
+        return;
+      }
+      failure.compareAndSet(null, cause);
+    }
+    end();
   }
 
   /** Throws the failure that ended the simulation, once, on a thread of the test. */
@@ -344,6 +423,9 @@ final class ThreadScheduler {
 
   /** Makes a thread runnable, as soon as its member is not paused. */
   private void wake(ApplicationThread thread) {
+    if (isAbandoned(thread.member)) {
+      return;
+    }
     long goesOnNanos = thread.member == null ? 0 : thread.member.pausedUntilNanos();
     if (goesOnNanos > world.nowNanos() && !isOver) {
       world.at(goesOnNanos, () -> wake(thread));
@@ -360,6 +442,10 @@ final class ThreadScheduler {
   void ended(SimulatedProcess member) {
     List<ApplicationThread> ended;
     synchronized (this) {
+      if (isAbandoned(member)) {
+        ready.stream().filter(each -> member.equals(each.member)).forEach(waiting::add);
+        ready.removeIf(each -> member.equals(each.member));
+      }
       ended = waiting.stream().filter(each -> member.equals(each.member)).toList();
     }
     ended.forEach(this::wake);

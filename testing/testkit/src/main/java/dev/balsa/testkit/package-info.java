@@ -1,7 +1,7 @@
 /**
  * Tests applications against the real library on simulated disks, networks and clocks. Start with
- * {@link dev.balsa.testkit.TestCluster}, or with {@link dev.balsa.testkit.SeedTest} for a state
- * machine.
+ * {@link dev.balsa.testkit.TestCluster}, or with {@link dev.balsa.testkit.SeedTest} for random
+ * faults.
  */
 @NullMarked
 package dev.balsa.testkit;

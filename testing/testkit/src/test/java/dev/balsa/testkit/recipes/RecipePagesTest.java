@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.BalsaMember;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedBarrier;
-import dev.balsa.recipes.DistributedLatch;
 import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedQueue;
@@ -56,7 +55,7 @@ class RecipePagesTest {
             .matcher(source)
             .results()
             .toList();
-    assertThat(examples).hasSize(17);
+    assertThat(examples).hasSize(16);
     for (var example : examples) {
       assertThat(Path.of("../../docs/library/recipes", example.group(1)))
           .content()
@@ -201,17 +200,6 @@ class RecipePagesTest {
     subscription.close();
     assertThat(addresses).hasValue(Map.of("billing-1", "10.0.0.7:8080"));
     assertThat(limit).hasValue(5);
-  }
-
-  @Test
-  void latch(TestCluster cluster) throws Exception {
-    cluster.member(2).latch("parts-loaded", 2).countDown();
-    // latch.md
-    DistributedLatch loaded = balsa.latch("parts-loaded", 2);
-    loaded.countDown(); // in each of two processes
-    boolean isComplete = loaded.await(Duration.ofMinutes(5));
-    // end
-    assertThat(isComplete).isTrue();
   }
 
   @Test
