@@ -41,12 +41,13 @@ final class Scheduler {
   private final String name;
   private final Handler handler;
   private final Map<String, Future<?>> consumers = new HashMap<>();
-  private final CompletableFuture<Void> terminated = new CompletableFuture<>();
+  private final CompletableFuture<Void> terminated;
 
   private Scheduler(Balsa balsa, String name, Handler handler) {
     this.balsa = balsa;
     this.name = name;
     this.handler = handler;
+    this.terminated = balsa.terminated();
   }
 
   static void submit(Balsa balsa, String job) {

@@ -56,7 +56,7 @@ final class ApplicationFaults {
   /** Notes that a thread of a process is about to wait. */
   void onWait(SimulatedProcess process) {
     boolean isNew = STACK.walk(ApplicationFaults::callSite).filter(callSites::add).isPresent();
-    if (!chosen.isDone() && (waits-- == 0 || (isNew && random.nextBoolean()))) {
+    if (!chosen.isDone() && (waits-- == 0 || (isNew && random.nextInt(4) > 0))) {
       hosts.stream().filter(host -> host.process().equals(process)).forEach(chosen::complete);
     }
   }
@@ -96,14 +96,17 @@ final class ApplicationFaults {
     chosen = new CompletableFuture<>();
     waits = -1;
     cluster.await(chosen, Duration.ofMillis(random.nextInt(CALM_MILLIS_MAX)));
+    if (random.nextInt(3) == 0) {
+      // A member without an application makes no calls.
+      chosen.complete(any(hosts));
+    }
     waits = random.nextInt(WAITS_MAX);
     cluster.await(chosen, Duration.ofMillis(CALM_MILLIS_MAX));
-    Host anyHost = any(hosts);
-    chosen.complete(anyHost);
+    chosen.complete(any(hosts));
     if (random.nextBoolean()) {
       cluster.advance(Duration.ofNanos(1000L * random.nextInt(REQUEST_MICROS_MAX)));
     }
-    return random.nextInt(4) == 0 ? anyHost : chosen.join();
+    return chosen.join();
   }
 
   private Host any(List<Host> candidates) {

@@ -69,10 +69,6 @@ final class Host {
     apply(cluster::kill, cluster::kill);
   }
 
-  void powerOff() {
-    apply(cluster::powerOff, cluster::kill);
-  }
-
   void pause() {
     apply(cluster::pause, cluster::pause);
   }

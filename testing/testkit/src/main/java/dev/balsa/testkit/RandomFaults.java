@@ -29,9 +29,18 @@ record RandomFaults(TestCluster cluster, RandomGenerator random, Consumer<String
    * @param outage runs while the fault lasts
    */
   void strike(Host host, Runnable outage) {
-    switch (random.nextInt(5)) {
+    int kind = random.nextInt(5);
+    // A client has no disk, so a loss of power would be just another kill.
+    switch (kind == 1 && !host.isMember() ? 3 : kind) {
       case 0 -> during(host, "is killed", host::kill, outage, "restarts", host::start);
-      case 1 -> during(host, "loses power", host::powerOff, outage, "restarts", host::start);
+      case 1 ->
+          during(
+              host,
+              "loses power",
+              () -> cluster.powerOff(host.number()),
+              outage,
+              "restarts",
+              host::start);
       case 2 -> during(host, "pauses", host::pause, outage, "resumes", host::resume);
       case 3 -> during(host, "is isolated", host::isolate, outage, "is reconnected", cluster::heal);
       default -> degrade(host, outage);

@@ -14,19 +14,18 @@ public final class SeedRun {
   private final long lastSeed;
 
   /**
-   * Creates runs for the seeds from 1.
+   * Creates runs for consecutive seeds.
    *
    * @param test the name of the test, as in {@code BankTest#preservesTotal}
-   * @param only the single seed to run instead, or 0
    */
-  SeedRun(String test, int members, int seeds, long only) {
+  SeedRun(String test, int members, long firstSeed, int seeds) {
     if (seeds < 1) {
       throw new IllegalArgumentException("the number of seeds must be positive, not " + seeds);
     }
     this.test = test;
     this.members = TestCluster.checked(members);
-    this.firstSeed = only == 0 ? 1 : only;
-    this.lastSeed = only == 0 ? seeds : only;
+    this.firstSeed = firstSeed;
+    this.lastSeed = firstSeed + seeds - 1;
   }
 
   /**

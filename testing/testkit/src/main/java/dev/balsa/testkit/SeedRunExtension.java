@@ -19,7 +19,13 @@ final class SeedRunExtension implements ParameterResolver {
         className.substring(className.lastIndexOf('.') + 1)
             + "#"
             + test.getRequiredTestMethod().getName();
-    int seeds = Integer.getInteger("balsa.seeds", wanted.seeds());
-    return new SeedRun(name, wanted.members(), seeds, Long.getLong("balsa.seed", 0));
+    Long only = Long.getLong("balsa.seed");
+    return only != null
+        ? new SeedRun(name, wanted.members(), only, 1)
+        : new SeedRun(
+            name,
+            wanted.members(),
+            Long.getLong("balsa.seeds.from", 1),
+            Integer.getInteger("balsa.seeds", wanted.seeds()));
   }
 }

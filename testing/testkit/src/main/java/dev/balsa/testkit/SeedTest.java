@@ -9,8 +9,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Marks a JUnit test that receives a {@link SeedRun}, which runs a cluster under random faults once
- * for each seed. The system property {@code balsa.seed} selects a single seed, to replay a failure,
- * and {@code balsa.seeds} replaces the number of seeds.
+ * for each seed. The system property {@code balsa.seed} selects a single seed, to replay a failure.
+ * {@code balsa.seeds} replaces the number of seeds, and {@code balsa.seeds.from} the first one,
+ * which is 1.
  */
 @Test
 @Target(ElementType.METHOD)

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class ApplicationRunTest {
   private static void run(int seeds, Consumer<ApplicationRun> description) {
-    new SeedRun("ShopTest#sells", 1, seeds, 0)
+    new SeedRun("ShopTest#sells", 1, 1, seeds)
         .application(app -> description.accept(app.configure(b -> b.leaseTtl(ofSeconds(2)))));
   }
 
@@ -39,13 +39,15 @@ class ApplicationRunTest {
   void failureHasSeedTimelineOutputAndCommandAndIsRepeatable() {
     Consumer<ApplicationRun> description =
         app -> {
-          app.clients(2, balsa -> {
-            while (true) {
-              System.out.println("printed " + app.random().nextInt(100));
-              System.getLogger("shop").log(System.Logger.Level.INFO, "logged {0}", "this");
-              balsa.sleep(ofSeconds(1));
-            }
-          });
+          app.clients(
+              2,
+              balsa -> {
+                while (true) {
+                  System.out.println("printed " + app.random().nextInt(100));
+                  System.getLogger("shop").log(System.Logger.Level.INFO, "logged {0}", "this");
+                  balsa.sleep(ofSeconds(1));
+                }
+              });
           app.always("the faults go on", () -> !app.haveFaultsEnded());
         };
     Throwable failure = failureOf(description);
@@ -62,20 +64,22 @@ class ApplicationRunTest {
   @Test
   void killedProcessRunsNoFinallyBlockAndIsRestarted() {
     AtomicInteger starts = new AtomicInteger();
-    run(3, app -> {
-      AtomicInteger ends = new AtomicInteger();
-      Application application =
-          balsa -> {
-            starts.incrementAndGet();
-            try {
-              balsa.sleep(ofHours(2));
-            } finally {
-              ends.incrementAndGet();
-            }
-          };
-      app.members(1, application).etcdClients(1, application);
-      app.always("no process ends", () -> ends.get() == 0);
-    });
+    run(
+        3,
+        app -> {
+          AtomicInteger ends = new AtomicInteger();
+          Application application =
+              balsa -> {
+                starts.incrementAndGet();
+                try {
+                  balsa.sleep(ofHours(2));
+                } finally {
+                  ends.incrementAndGet();
+                }
+              };
+          app.members(1, application).etcdClients(1, application);
+          app.always("no process ends", () -> ends.get() == 0);
+        });
     assertThat(starts).hasValueGreaterThan(3 * 2);
   }
 
@@ -84,11 +88,13 @@ class ApplicationRunTest {
     assertThat(
             failureOf(app -> {
               AtomicInteger level = new AtomicInteger();
-              app.clients(1, balsa -> {
-                level.set(1);
-                balsa.sleep(Duration.ofNanos(1));
-                level.set(0);
-              });
+              app.clients(
+                  1,
+                  balsa -> {
+                    level.set(1);
+                    balsa.sleep(Duration.ofNanos(1));
+                    level.set(0);
+                  });
               app.always("the level is 0", () -> level.get() == 0);
             }))
         .hasMessageContaining("\"the level is 0\" was violated");
@@ -108,8 +114,8 @@ class ApplicationRunTest {
           }
         };
     assertThat(
-            failureOf(app ->
-                app.clients(1, counting).always("below 3", b -> b.counter("c").get() < 3)))
+            failureOf(
+                app -> app.clients(1, counting).always("below 3", b -> b.counter("c").get() < 3)))
         .hasMessageContaining("\"below 3\" was violated");
     assertThat(
             failureOf(app ->

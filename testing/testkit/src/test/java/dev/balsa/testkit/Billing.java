@@ -27,7 +27,10 @@ class Billing {
     Integer previous = last.get();
     int number = previous == null ? 1 : previous + 1;
     balsa.sleep(Duration.ofMillis(500)); // stands for rendering the invoice
-    last.set(number);
+    balsa.runInTransaction(tx -> {
+      tx.require(hold);
+      last.within(tx).set(number);
+    });
     return number;
   }
 }

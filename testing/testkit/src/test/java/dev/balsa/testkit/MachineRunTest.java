@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that state machine bugs are detected and reported with their location. */
 class MachineRunTest {
-  private static final SeedRun SEEDS = new SeedRun("MachineRunTest", 3, 50, 0);
+  private static final SeedRun SEEDS = new SeedRun("MachineRunTest", 3, 1, 50);
 
   private static <M extends Bank> MachineRun<M, Bank.Command, Boolean, Map<String, Long>> run(
       Supplier<M> maker) {
