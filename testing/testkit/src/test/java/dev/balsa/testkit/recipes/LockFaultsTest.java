@@ -110,13 +110,13 @@ class LockFaultsTest {
         .isInstanceOf(LockLostException.class);
     assertThat(holder.counter("c").get()).isZero();
     assertThat(losses).hasValue(1);
-    assertThatThrownBy(first::close)
-        .isInstanceOf(LockLostException.class)
-        .hasMessageContaining("could not renew");
-    assertThat(next.resultNow().isHeld()).isTrue();
     first.onLost(losses::incrementAndGet);
     cluster.advance(ofMillis(1));
     assertThat(losses).hasValue(2);
+    assertThatThrownBy(first::close)
+        .isInstanceOf(LockLostException.class)
+        .hasMessageContaining("not renewed in time");
+    assertThat(next.resultNow().isHeld()).isTrue();
   }
 
   @Test
