@@ -5,17 +5,15 @@ import dev.balsa.log.disk.FileDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -25,22 +23,22 @@ final class DirectoryLock implements AutoCloseable {
   /*
    * The operating system releases the lock when the process exits, but also when the process closes
    * any handle to the file. A second attempt in the same process must therefore fail before it
-   * opens the file, which HELD ensures.
+   * opens the file, so each attempt first claims the file. A claim is a system property, because
+   * every copy of Balsa in the process must see it, whatever its class loader or version.
    */
-  private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+  private static final String CLAIM_PREFIX = "dev.balsa.lock.";
 
   static final String NAME = "lock";
   private static final Pattern HOLDER = Pattern.compile("pid (\\d{1,18})\nstarted (\\S{0,40})\n");
   private static final int HOLDER_BYTES_MAX = 200;
 
   private final Path directory;
-  private final FileChannel channel;
-  private final @Nullable Object fileKey;
+  private final List<String> claims = new ArrayList<>();
+  private @Nullable FileChannel channel;
+  private @Nullable Object fileKey;
 
-  private DirectoryLock(Path directory, FileChannel channel, @Nullable Object fileKey) {
-    this.directory = directory;
-    this.channel = channel;
-    this.fileKey = fileKey;
+  private DirectoryLock(Path directory) throws IOException {
+    this.directory = directory.toRealPath();
   }
 
   /**
@@ -55,18 +53,20 @@ final class DirectoryLock implements AutoCloseable {
 
   /** Like {@link #acquire(Path)}, for a caller that completes or discards a subdirectory. */
   static DirectoryLock acquire(Path directory, String own) throws IOException {
-    Path real = directory.toRealPath();
-    if (!HELD.add(real)) {
-      throw new DataDirectoryException(directory, currentProcess());
-    }
+    DirectoryLock lock = new DirectoryLock(directory);
     boolean acquired = false;
     try {
-      DirectoryLock lock = lock(directory, real, own);
+      FileChannel channel = lock.lock(directory);
+      requireFinished(directory, own);
+      DataDirectoryException.Problem.Locked us = currentProcess();
+      String text = "pid " + us.pid() + "\nstarted " + us.started() + "\n";
+      // Truncating first would free a block that a full disk may not give back.
+      channel.truncate(channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0));
       acquired = true;
       return lock;
     } finally {
       if (!acquired) {
-        HELD.remove(real);
+        lock.close();
       }
     }
   }
@@ -99,29 +99,22 @@ final class DirectoryLock implements AutoCloseable {
    * @throws DataDirectoryException if the directory is locked
    */
   static void rejectIfHeld(Path directory) throws IOException {
-    Path real = directory.toRealPath();
-    if (HELD.contains(real)) {
-      throw new DataDirectoryException(directory, currentProcess());
-    }
-    Path file = real.resolve(NAME);
-    if (!FileChecks.exists(file)) {
-      return;
-    }
-    try (FileChannel channel =
-            FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
-        FileLock lock = channel.tryLock()) {
-      if (lock == null) {
-        throw new DataDirectoryException(directory, holder(channel));
+    try (DirectoryLock lock = new DirectoryLock(directory)) {
+      if (FileChecks.exists(directory.resolve(NAME))) {
+        lock.lock(directory);
       }
     }
   }
 
   @Override
-  public void close() throws IOException {
+  public synchronized void close() throws IOException {
     try {
-      channel.close();
+      if (channel != null) {
+        channel.close();
+      }
     } finally {
-      HELD.remove(directory);
+      claims.forEach(System::clearProperty);
+      claims.clear();
     }
   }
 
@@ -134,30 +127,36 @@ final class DirectoryLock implements AutoCloseable {
     }
   }
 
-  private static DirectoryLock lock(Path directory, Path real, String own) throws IOException {
-    Path file = real.resolve(NAME);
+  /**
+   * Locks the file, and creates it if necessary.
+   *
+   * @param given the directory as the user named it, for the error message
+   */
+  private FileChannel lock(Path given) throws IOException {
+    Path file = directory.resolve(NAME);
+    // Creating the file opens it, so its path is claimed first.
+    claim(file, given);
     if (!FileChecks.exists(file)) {
-      FileDisk.at(real).createEmpty(NAME);
+      FileDisk.at(directory).createEmpty(NAME);
     }
-    FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
-    boolean locked = false;
-    try {
-      FileLock lock = channel.tryLock();
-      if (lock == null) {
-        throw new DataDirectoryException(directory, holder(channel));
-      }
-      requireFinished(directory, own);
-      DataDirectoryException.Problem.Locked us = currentProcess();
-      String text = "pid " + us.pid() + "\nstarted " + us.started() + "\n";
-      // Truncating first would free a block that a full disk may not give back.
-      channel.truncate(channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0));
-      locked = true;
-      return new DirectoryLock(real, channel, fileKey(file));
-    } finally {
-      if (!locked) {
-        channel.close();
-      }
+    fileKey = fileKey(file);
+    if (fileKey != null) {
+      // A bind mount or a hard link gives the file another real path.
+      claim(fileKey, given);
     }
+    channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    if (channel.tryLock() == null) {
+      throw new DataDirectoryException(given, holder(channel));
+    }
+    return channel;
+  }
+
+  private void claim(Object file, Path given) throws DataDirectoryException {
+    String claim = CLAIM_PREFIX + System.identityHashCode(directory.getFileSystem()) + "." + file;
+    if (System.getProperties().putIfAbsent(claim, "held") != null) {
+      throw new DataDirectoryException(given, currentProcess());
+    }
+    claims.add(claim);
   }
 
   private static DataDirectoryException.Problem.Locked currentProcess() {
