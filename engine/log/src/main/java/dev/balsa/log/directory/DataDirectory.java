@@ -111,11 +111,11 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
       createDirectory(directory.toAbsolutePath());
       DirectoryLayout.requireNotMisplaced(directory, directory.resolve(DirectoryLayout.MEMBER));
       FileFormats.check(directory, highestLevel);
+      Path real = directory.toRealPath();
       DirectoryLock lock = DirectoryLock.acquire(directory);
+      FileDisk disk = FileDisk.withReserve(real);
       boolean opened = false;
       try {
-        Path real = directory.toRealPath();
-        FileDisk disk = FileDisk.at(real);
         boolean succeeds = disk.list().contains(DirectoryArchive.MARK);
         IdentityFile identity =
             IdentityFile.open(
@@ -131,7 +131,7 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
         return new DataDirectory(real, lock, disk, identity, highestLevel);
       } finally {
         if (!opened) {
-          lock.close();
+          close(disk, lock);
         }
       }
     } catch (DataDirectoryException e) {
@@ -339,13 +339,20 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
   }
 
   /**
-   * Releases the directory lock. The log must be closed first.
+   * Closes all files that are still open and releases the directory lock. The log must be closed
+   * first.
    *
    * @throws IOException if an I/O error occurs
    */
   @Override
   public void close() throws IOException {
-    lock.close();
+    close(disk, lock);
+  }
+
+  private static void close(FileDisk disk, DirectoryLock lock) throws IOException {
+    try (lock) {
+      disk.closeAll();
+    }
   }
 
   /**

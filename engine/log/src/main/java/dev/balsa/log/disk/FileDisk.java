@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A {@link Disk} backed by a file system directory. Thread-safe.
@@ -28,15 +29,16 @@ import java.util.Set;
  * <p>A thread must not be interrupted during file I/O, because that closes the underlying channel.
  */
 public final class FileDisk implements Disk {
-  /** Static because the open file limit is per process. */
-  private static final SpareFiles SPARE =
-      new SpareFiles(() -> FileChannel.open(Path.of("/dev/null"), StandardOpenOption.READ));
-
+  private final Set<FileChannel> channels = ConcurrentHashMap.newKeySet();
+  private final SpareFiles spare;
   private final Path directory;
   private final boolean posix;
   private final FileAttribute<?>[] ownerOnly;
 
-  private FileDisk(Path directory) {
+  private FileDisk(Path directory, int spareCount) {
+    this.spare =
+        new SpareFiles(
+            spareCount, () -> FileChannel.open(Path.of("/dev/null"), StandardOpenOption.READ));
     this.directory = directory;
     this.posix = directory.getFileSystem().supportedFileAttributeViews().contains("posix");
     this.ownerOnly =
@@ -49,14 +51,41 @@ public final class FileDisk implements Disk {
 
   /** Returns a disk for an existing directory. */
   public static FileDisk at(Path directory) {
-    return new FileDisk(directory);
+    return new FileDisk(directory, 0);
+  }
+
+  /**
+   * Like {@link #at}, but reserves file descriptors until {@link #closeAll}, so that connections
+   * cannot take those that a log needs.
+   */
+  public static FileDisk withReserve(Path directory) {
+    return new FileDisk(directory, SpareFiles.COUNT);
+  }
+
+  /**
+   * Closes the reserve and every file that is still open. An I/O error ends its operation at any
+   * point, so a file may be open although nothing refers to it.
+   */
+  public void closeAll() throws IOException {
+    IOException failure = null;
+    for (FileChannel channel : channels) {
+      try {
+        channel.close();
+      } catch (IOException e) {
+        failure = e;
+      }
+    }
+    spare.close();
+    if (failure != null) {
+      throw failure;
+    }
   }
 
   @Override
   @SuppressWarnings("StreamResourceLeak") // Closed by try-with-resources.
   public List<String> list() throws IOException {
     List<String> names = new ArrayList<>();
-    try (DirectoryStream<Path> files = SPARE.open(() -> Files.newDirectoryStream(directory))) {
+    try (DirectoryStream<Path> files = spare.open(() -> Files.newDirectoryStream(directory))) {
       for (Path file : files) {
         names.add(String.valueOf(file.getFileName()));
       }
@@ -73,7 +102,7 @@ public final class FileDisk implements Disk {
         Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
     try {
       return new OpenFile(
-          path(name), SPARE.create(() -> FileChannel.open(path(name), options, ownerOnly)));
+          path(name), spare.create(() -> FileChannel.open(path(name), options, ownerOnly)));
     } catch (IOException e) {
       throw translate(path(name), e);
     }
@@ -82,14 +111,14 @@ public final class FileDisk implements Disk {
   @Override
   public Disk.File open(String name) throws IOException {
     return new OpenFile(
-        path(name), SPARE.open(() -> FileChannel.open(path(name), StandardOpenOption.READ)));
+        path(name), spare.open(() -> FileChannel.open(path(name), StandardOpenOption.READ)));
   }
 
   @Override
   public Disk.File openForWriting(String name) throws IOException {
     return new OpenFile(
         path(name),
-        SPARE.open(
+        spare.open(
             () -> FileChannel.open(path(name), StandardOpenOption.READ, StandardOpenOption.WRITE)));
   }
 
@@ -110,7 +139,7 @@ public final class FileDisk implements Disk {
     // automatically.
     if (posix) {
       try (FileChannel channel =
-          SPARE.open(() -> FileChannel.open(directory, StandardOpenOption.READ))) {
+          spare.open(() -> FileChannel.open(directory, StandardOpenOption.READ))) {
         channel.force(true);
       }
     }
@@ -153,7 +182,16 @@ public final class FileDisk implements Disk {
     return full ? new DiskFullException(path + ": " + e.getMessage(), e) : e;
   }
 
-  private record OpenFile(Path path, FileChannel channel) implements Disk.File {
+  private final class OpenFile implements Disk.File {
+    private final Path path;
+    private final FileChannel channel;
+
+    OpenFile(Path path, FileChannel channel) {
+      this.path = path;
+      this.channel = channel;
+      channels.add(channel);
+    }
+
     @Override
     public long sizeBytes() throws IOException {
       return channel.size();
@@ -191,6 +229,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public void close() throws IOException {
+      channels.remove(channel);
       channel.close();
     }
   }

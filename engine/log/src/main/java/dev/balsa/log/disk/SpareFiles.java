@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
  * its next segment and the member would fail, so a reserved descriptor is closed instead.
  * Thread-safe.
  */
-final class SpareFiles {
+final class SpareFiles implements Closeable {
   /** Number of files that the log, snapshot, and reader threads may open concurrently. */
   static final int COUNT = 8;
 
@@ -28,8 +28,11 @@ final class SpareFiles {
   private final Opener<? extends Closeable> spare;
   private final Deque<Closeable> spares = new ArrayDeque<>();
 
-  /** Reserves as many descriptors as possible. */
-  SpareFiles(Opener<? extends Closeable> spare) {
+  private int count;
+
+  /** Reserves the given number of descriptors, or as many as possible. */
+  SpareFiles(int count, Opener<? extends Closeable> spare) {
+    this.count = count;
     this.spare = spare;
     fill();
   }
@@ -78,7 +81,7 @@ final class SpareFiles {
   /** Replenishes the reserve, if possible. */
   private synchronized void fill() {
     try {
-      while (spares.size() < COUNT) {
+      while (spares.size() < count) {
         spares.push(spare.open());
       }
     } catch (IOException stillNoneFree) {
@@ -92,6 +95,15 @@ final class SpareFiles {
     }
     spares.pop().close();
     return true;
+  }
+
+  /** Releases the reserve for good. */
+  @Override
+  public synchronized void close() throws IOException {
+    count = 0;
+    while (!spares.isEmpty()) {
+      spares.pop().close();
+    }
   }
 
   /** Inspects the message, because Java does not expose errno. */

@@ -23,7 +23,7 @@ class SpareFilesTest {
 
   @Test
   void releasesReservedDescriptorToOpenFile() throws IOException {
-    SpareFiles spare = new SpareFiles(this::open);
+    SpareFiles spare = new SpareFiles(SpareFiles.COUNT, this::open);
     assertThat(free).isZero();
     Closeable first = spare.create(this::open);
     for (int i = 1; i < SpareFiles.COUNT; i++) {
@@ -39,7 +39,7 @@ class SpareFilesTest {
 
   @Test
   void replenishesReserve() throws IOException {
-    SpareFiles spare = new SpareFiles(this::open);
+    SpareFiles spare = new SpareFiles(SpareFiles.COUNT, this::open);
     spare.create(this::open);
     free += 3;
     spare.create(this::open);
@@ -49,9 +49,11 @@ class SpareFilesTest {
   @Test
   void openWaitsForFreeDescriptor() throws IOException {
     SpareFiles spare =
-        new SpareFiles(() -> {
-          throw new FileSystemException("/dev/null", null, "Too many open files in system");
-        });
+        new SpareFiles(
+            SpareFiles.COUNT,
+            () -> {
+              throw new FileSystemException("/dev/null", null, "Too many open files in system");
+            });
     free = -3;
     Closeable file =
         spare.open(() -> {
@@ -67,7 +69,7 @@ class SpareFilesTest {
 
   @Test
   void propagatesOtherErrors() {
-    SpareFiles spare = new SpareFiles(this::open);
+    SpareFiles spare = new SpareFiles(SpareFiles.COUNT, this::open);
     assertThatThrownBy(() ->
             spare.open(() -> {
               throw new NoSuchFileException("0000.log");

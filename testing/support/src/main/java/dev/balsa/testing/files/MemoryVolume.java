@@ -10,8 +10,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -68,12 +70,20 @@ public final class MemoryVolume {
   /** Has no entry for a directory. */
   private final SortedMap<Integer, Content> files = new TreeMap<>();
 
+  /** The path of each open channel. */
+  final Queue<Path> open = new ConcurrentLinkedQueue<>();
+
   private int lastInode = ROOT;
   private volatile Listener listener = (step, needsSpace) -> {};
 
   /** Returns the root directory. */
   public Path root() {
     return root;
+  }
+
+  /** Returns the files that are open, by the paths that they were opened with. */
+  public List<Path> openFiles() {
+    return List.copyOf(open);
   }
 
   /** Replaces the listener. */

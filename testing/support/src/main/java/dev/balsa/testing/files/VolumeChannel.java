@@ -21,6 +21,7 @@ final class VolumeChannel extends FileChannel {
     this.volume = volume;
     this.path = path;
     this.inode = volume.inode(path);
+    volume.open.add(path);
   }
 
   @Override
@@ -129,5 +130,7 @@ final class VolumeChannel extends FileChannel {
   }
 
   @Override
-  protected void implCloseChannel() {}
+  protected void implCloseChannel() {
+    volume.open.remove(path);
+  }
 }
