@@ -7,6 +7,7 @@ module dev.balsa.log {
 
   exports dev.balsa.log to
       dev.balsa,
+      dev.balsa.client,
       dev.balsa.kv,
       dev.balsa.net,
       dev.balsa.node,

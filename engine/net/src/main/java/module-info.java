@@ -16,6 +16,7 @@ module dev.balsa.net {
       dev.balsa;
   exports dev.balsa.net.tcp to
       dev.balsa,
+      dev.balsa.client,
       dev.balsa.testkit;
   exports dev.balsa.net.tls to
       dev.balsa,

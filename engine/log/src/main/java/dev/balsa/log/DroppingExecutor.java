@@ -57,9 +57,7 @@ public final class DroppingExecutor {
     dropped = 0;
     notifyAll();
     if (!running) {
-      Thread thread = new Thread(null, this::run, threadName, 0, false);
-      thread.setDaemon(true);
-      thread.start();
+      Daemons.named(threadName).newThread(this::run).start();
       running = true;
     }
     return true;

@@ -1,6 +1,7 @@
 package dev.balsa.net;
 
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.Daemons;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.FencedDirectory;
 import dev.balsa.log.directory.MemberId;
@@ -33,11 +34,7 @@ public final class PeerStore implements NetListener, AutoCloseable {
   private final boolean trustsAnyPeer;
   private final CompletableFuture<FencedException> fenced = new CompletableFuture<>();
   private final ScheduledExecutorService writer =
-      Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "balsa-identity");
-        thread.setDaemon(true);
-        return thread;
-      });
+      Executors.newSingleThreadScheduledExecutor(Daemons.named("balsa-identity"));
 
   /**
    * Creates a store backed by a directory. The caller must close the directory after this store.
@@ -105,7 +102,8 @@ public final class PeerStore implements NetListener, AutoCloseable {
 
   /** Blocks on disk I/O, which happens only until the member has joined its cluster. */
   private void join(long bootstrapId) {
-    CompletableFuture.runAsync(
+    CompletableFuture<?> written =
+        CompletableFuture.runAsync(
             () -> {
               try {
                 directory.joined(bootstrapId);
@@ -113,9 +111,8 @@ public final class PeerStore implements NetListener, AutoCloseable {
                 throw new UncheckedIOException(e);
               }
             },
-            writer)
-        .orTimeout(WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS)
-        .join();
+            writer);
+    Daemons.orTimeout(written, WAIT_MILLIS_MAX).join();
     write(this::deleteReplacedData);
   }
 

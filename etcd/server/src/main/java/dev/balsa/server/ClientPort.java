@@ -4,6 +4,7 @@ import dev.balsa.BalsaMember;
 import dev.balsa.MemberStatus;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.log.Daemons;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsContext;
 import dev.balsa.net.tls.TlsFiles;
@@ -48,9 +49,16 @@ public final class ClientPort implements AutoCloseable {
                 limits.store().commandBytesMax(), limits.node().timeouts().requestTimeoutMillis());
     // The default settings disable the event stream, so the hub need not observe the member.
     EventHub events = new EventHub(member.self().id(), command -> "");
-    server = new ApiServer(ServedMember.of(embedded, events), settings, System::nanoTime);
+    ServedMember served = ServedMember.of(embedded, events);
+    server =
+        Daemons.call(
+            () -> listen(new ApiServer(served, settings, System::nanoTime), address, security));
+  }
+
+  private static ApiServer listen(ApiServer server, InetSocketAddress address, Security security) {
     try {
       server.listen(address, security);
+      return server;
     } catch (RuntimeException e) {
       server.close();
       throw e;

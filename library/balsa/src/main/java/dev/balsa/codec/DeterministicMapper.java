@@ -6,10 +6,16 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
 import java.time.Month;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -46,50 +52,95 @@ final class DeterministicMapper {
   private static final int DEPTH_MAX = 500;
   private static final int NUMBER_DIGITS_MAX = 1_000;
 
-  static final JsonMapper INSTANCE =
-      JsonMapper.builder(factory())
-          .annotationIntrospector(new Introspector())
-          .addModule(
-              new SimpleModule()
-                  .setSerializerModifier(new StableOrder())
-                  .setDeserializerModifier(new KotlinClasses.Singletons())
-                  // Like every other enum, rather than as a number.
-                  .addSerializer(Month.class, ToStringSerializer.instance)
-                  .addAbstractTypeMapping(Set.class, LinkedHashSet.class))
-          // State is in fields. A getter may compute a property that cannot be read back.
-          .changeDefaultVisibility(visibility ->
-              visibility
-                  .withVisibility(PropertyAccessor.FIELD, Visibility.ANY)
-                  .withVisibility(PropertyAccessor.GETTER, Visibility.NONE)
-                  .withVisibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
-                  .withVisibility(PropertyAccessor.SETTER, Visibility.NONE))
-          .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
-          .withConfigOverride(
-              Optional.class,
-              optional ->
-                  optional.setIncludeAsProperty(
-                      JsonInclude.Value.construct(
-                          JsonInclude.Include.NON_ABSENT, JsonInclude.Include.USE_DEFAULTS)))
-          .disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING, EnumFeature.READ_ENUMS_USING_TO_STRING)
-          .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
-          .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-          // Reject input that Jackson would otherwise ignore or convert.
-          .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
-          .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-          .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
-          .withCoercionConfig(
-              LogicalType.Textual,
-              text ->
-                  text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
-                      .setCoercion(CoercionInputShape.Float, CoercionAction.Fail)
-                      .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
-          .withCoercionConfig(
-              LogicalType.Float,
-              number -> number.setCoercion(CoercionInputShape.Integer, CoercionAction.TryConvert))
-          .build();
+  /** The mapper for the types that live at least as long as Balsa's own classes. */
+  static final JsonMapper INSTANCE = create();
+
+  /** A mapper caches the types that it has seen, so it must be unloaded together with them. */
+  private static final ClassValue<JsonMapper> OF_APPLICATION_CLASS =
+      new ClassValue<>() {
+        @Override
+        protected JsonMapper computeValue(Class<?> type) {
+          return create();
+        }
+      };
 
   private DeterministicMapper() {}
+
+  /** Returns a mapper that keeps no class of the given type from being unloaded. */
+  static JsonMapper of(Type type) {
+    Class<?> youngest = youngest(type, DeterministicMapper.class);
+    return youngest == DeterministicMapper.class ? INSTANCE : OF_APPLICATION_CLASS.get(youngest);
+  }
+
+  /** Returns the class in a type whose loader is furthest from the root, or else the given one. */
+  private static Class<?> youngest(Type type, Class<?> found) {
+    if (type instanceof Class<?> raw) {
+      ClassLoader ancestor = found.getClassLoader();
+      while (ancestor != null && !ancestor.equals(raw.getClassLoader())) {
+        ancestor = ancestor.getParent();
+      }
+      return Objects.equals(ancestor, raw.getClassLoader()) ? found : raw;
+    }
+    List<Type> parts = new ArrayList<>();
+    switch (type) {
+      case ParameterizedType generic -> {
+        parts.add(generic.getRawType());
+        parts.addAll(List.of(generic.getActualTypeArguments()));
+      }
+      case GenericArrayType array -> parts.add(array.getGenericComponentType());
+      case WildcardType wildcard -> parts.addAll(List.of(wildcard.getUpperBounds()));
+      default -> {}
+    }
+    Class<?> youngest = found;
+    for (Type part : parts) {
+      youngest = youngest(part, youngest);
+    }
+    return youngest;
+  }
+
+  private static JsonMapper create() {
+    return JsonMapper.builder(factory())
+        .annotationIntrospector(new Introspector())
+        .addModule(
+            new SimpleModule()
+                .setSerializerModifier(new StableOrder())
+                .setDeserializerModifier(new KotlinClasses.Singletons())
+                // Like every other enum, rather than as a number.
+                .addSerializer(Month.class, ToStringSerializer.instance)
+                .addAbstractTypeMapping(Set.class, LinkedHashSet.class))
+        // State is in fields. A getter may compute a property that cannot be read back.
+        .changeDefaultVisibility(visibility ->
+            visibility
+                .withVisibility(PropertyAccessor.FIELD, Visibility.ANY)
+                .withVisibility(PropertyAccessor.GETTER, Visibility.NONE)
+                .withVisibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
+                .withVisibility(PropertyAccessor.SETTER, Visibility.NONE))
+        .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
+        .withConfigOverride(
+            Optional.class,
+            optional ->
+                optional.setIncludeAsProperty(
+                    JsonInclude.Value.construct(
+                        JsonInclude.Include.NON_ABSENT, JsonInclude.Include.USE_DEFAULTS)))
+        .disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING, EnumFeature.READ_ENUMS_USING_TO_STRING)
+        .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+        .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+        // Reject input that Jackson would otherwise ignore or convert.
+        .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+        .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+        .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+        .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+        .withCoercionConfig(
+            LogicalType.Textual,
+            text ->
+                text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
+                    .setCoercion(CoercionInputShape.Float, CoercionAction.Fail)
+                    .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
+        .withCoercionConfig(
+            LogicalType.Float,
+            number -> number.setCoercion(CoercionInputShape.Integer, CoercionAction.TryConvert))
+        .build();
+  }
 
   private static JsonFactory factory() {
     return JsonFactory.builder()

@@ -44,7 +44,7 @@ final class JsonCodec<T> implements Codec<T> {
   static <T> Codec<T> of(Type type) {
     Objects.requireNonNull(type, "type");
     try {
-      return new JsonCodec<>(DeterministicMapper.INSTANCE, type);
+      return new JsonCodec<>(DeterministicMapper.of(type), type);
     } catch (LinkageError e) {
       throw new IllegalStateException(
           "the JSON codec needs a class that is missing or incompatible ("

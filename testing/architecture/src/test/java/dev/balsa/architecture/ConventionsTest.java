@@ -98,6 +98,21 @@ final class ConventionsTest {
   }
 
   @Test
+  void embeddedCodeLeavesTheProcessAsItFoundIt() {
+    classes()
+        .that(in("engine", "library", "etcd/server"))
+        .and()
+        // It owns its process.
+        .doNotHaveFullyQualifiedName("dev.balsa.server.Server")
+        .should(
+            avoid(
+                "the JDK would keep the application's class loader; use Daemons",
+                ".*Future#(orTimeout|completeOnTimeout|delayedExecutor)",
+                "java.lang.Runtime#addShutdownHook"))
+        .check(MAIN);
+  }
+
+  @Test
   void aMemberNeverBlocksOnALogger() {
     classes()
         .that(in("engine", "library/balsa", "etcd/server"))

@@ -44,8 +44,13 @@ public record EventLoops(
 
   /** Creates an event loop whose thread starts on first use. */
   public static EventLoops named(String name) {
+    return named(name, canUseEpoll());
+  }
+
+  /** Like {@link #named(String)}, for a caller that decides whether to use epoll. */
+  public static EventLoops named(String name, boolean epoll) {
     ThreadFactory threads = task -> thread(task, name);
-    if (canUseEpoll()) {
+    if (epoll) {
       return onEpoll(threads);
     } else {
       return onNio(threads);

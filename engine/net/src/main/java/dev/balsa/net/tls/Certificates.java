@@ -1,5 +1,6 @@
 package dev.balsa.net.tls;
 
+import dev.balsa.log.Daemons;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Objects;
@@ -7,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -93,12 +93,7 @@ public final class Certificates implements AutoCloseable {
     this.clock = clock;
     this.contents = loaded.contents();
     this.current = loaded.current();
-    this.reader =
-        Executors.newSingleThreadExecutor(task -> {
-          Thread thread = new Thread(task, "balsa-certificates");
-          thread.setDaemon(true);
-          return thread;
-        });
+    this.reader = Executors.newSingleThreadExecutor(Daemons.named("balsa-certificates"));
   }
 
   /**
@@ -161,9 +156,7 @@ public final class Certificates implements AutoCloseable {
     }
     try {
       CompletableFuture<@Nullable Void> reload = nextReload();
-      reload
-          .copy()
-          .orTimeout(readTimeoutMillis, TimeUnit.MILLISECONDS)
+      Daemons.orTimeout(reload.copy(), readTimeoutMillis)
           .whenComplete((read, late) -> {
             if (late != null && beginsHang(reload)) {
               watcher.reloadFailed(

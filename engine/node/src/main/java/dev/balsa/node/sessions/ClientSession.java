@@ -1,6 +1,7 @@
 package dev.balsa.node.sessions;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.log.Daemons;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.node.RequestException.NotDone;
@@ -13,7 +14,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -374,9 +374,7 @@ public final class ClientSession implements AutoCloseable {
   /** Calls {@link #closeAsync} and waits up to 500 ms for the cluster to confirm. Idempotent. */
   @Override
   public void close() {
-    closeAsync()
-        .copy()
-        .completeOnTimeout(Bytes.EMPTY, CLOSE_MILLIS, TimeUnit.MILLISECONDS)
+    Daemons.orTimeout(closeAsync().copy(), CLOSE_MILLIS)
         .handle((closed, ignored) -> Bytes.EMPTY)
         .join();
   }

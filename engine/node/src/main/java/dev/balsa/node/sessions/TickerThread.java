@@ -1,7 +1,7 @@
 package dev.balsa.node.sessions;
 
+import dev.balsa.log.Daemons;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +19,7 @@ final class TickerThread implements SessionTicker {
   @Override
   public void start(Runnable tick) {
     if (thread == null) {
-      ThreadFactory daemons = Thread.ofPlatform().name(name).daemon().factory();
-      thread = new ScheduledThreadPoolExecutor(1, daemons);
+      thread = new ScheduledThreadPoolExecutor(1, Daemons.named(name));
       var unused =
           thread.scheduleWithFixedDelay(tick, pauseMillis, pauseMillis, TimeUnit.MILLISECONDS);
     }

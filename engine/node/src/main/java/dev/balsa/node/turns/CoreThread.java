@@ -1,6 +1,7 @@
 package dev.balsa.node.turns;
 
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.Daemons;
 import dev.balsa.node.NanoClock;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,7 @@ final class CoreThread implements AgentRunner {
     this.core = core;
     this.lifecycle = lifecycle;
     this.clock = clock;
-    this.thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
+    this.thread = Daemons.forCaller(name).newThread(this::run);
   }
 
   @Override

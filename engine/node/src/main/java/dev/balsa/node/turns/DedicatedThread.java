@@ -1,6 +1,7 @@
 package dev.balsa.node.turns;
 
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.Daemons;
 import dev.balsa.node.NanoClock;
 
 /**
@@ -20,7 +21,7 @@ final class DedicatedThread implements AgentRunner {
     this.agent = agent;
     this.lifecycle = lifecycle;
     this.clock = clock;
-    this.thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
+    this.thread = Daemons.forCaller(name).newThread(this::run);
   }
 
   @Override

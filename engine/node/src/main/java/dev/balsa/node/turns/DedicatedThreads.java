@@ -1,5 +1,6 @@
 package dev.balsa.node.turns;
 
+import dev.balsa.log.Daemons;
 import dev.balsa.node.NanoClock;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -31,7 +32,7 @@ public final class DedicatedThreads implements Scheduler {
             KEEP_ALIVE_MILLIS,
             TimeUnit.MILLISECONDS,
             new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().name(name).daemon().factory());
+            Daemons.forCaller(name));
     executor.allowCoreThreadTimeOut(true);
     return executor;
   }

@@ -5,6 +5,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Alarm;
+import dev.balsa.log.Daemons;
 import dev.balsa.node.Build;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RepairStatus;
@@ -22,7 +23,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Liveness and readiness checks, with etcd's paths and response formats. */
@@ -168,11 +168,12 @@ public final class HealthService {
 
   /** Also waits for the disk, so that a backup after this check has all acknowledged writes. */
   private CompletableFuture<String> linearizableRead(String prefix) {
-    return member
-        .node()
-        .read(() -> "")
-        .thenCompose(healthy -> member.node().synced().thenApply(synced -> healthy))
-        .orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
+    CompletableFuture<String> checked =
+        member
+            .node()
+            .read(() -> "")
+            .thenCompose(healthy -> member.node().synced().thenApply(synced -> healthy));
+    return Daemons.orTimeout(checked, timeoutMillis)
         .exceptionally(failure -> prefix + ApiError.of(failure).message());
   }
 

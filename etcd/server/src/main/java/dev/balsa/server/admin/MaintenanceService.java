@@ -19,6 +19,7 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.AlarmRequest.Action;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.Daemons;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.server.config.Version;
 import dev.balsa.server.error.ApiError;
@@ -95,8 +96,8 @@ public final class MaintenanceService {
     if (polls == 0 || !member.node().coreStatus().diskFull()) {
       return CompletableFuture.completedFuture(true);
     }
-    return new CompletableFuture<Integer>()
-        .completeOnTimeout(polls - 1, SPACE_POLL_MILLIS, TimeUnit.MILLISECONDS)
+    return CompletableFuture.supplyAsync(
+            () -> polls - 1, Daemons.after(SPACE_POLL_MILLIS, TimeUnit.MILLISECONDS))
         .thenCompose(this::awaitSpace);
   }
 

@@ -10,6 +10,7 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.log.Daemons;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -190,7 +191,7 @@ final class CandidateWrites implements AutoCloseable {
   }
 
   private void delete(Withdrawal withdrawal, int delayMillis) {
-    Executor later = CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS);
+    Executor later = Daemons.after(delayMillis, TimeUnit.MILLISECONDS);
     var unused =
         CompletableFuture.completedFuture(withdrawal.request())
             .thenComposeAsync(propose, later)

@@ -6,6 +6,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.RoleName;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.Daemons;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.config.ServiceSettings;
@@ -85,7 +86,7 @@ public final class CallGate implements Interceptor, AutoCloseable {
 
   private void later(int millis, Runnable task) {
     if (!closed) {
-      CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS).execute(task);
+      Daemons.after(millis, TimeUnit.MILLISECONDS).execute(task);
     }
   }
 

@@ -22,6 +22,7 @@ import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.ResponseOp;
+import dev.balsa.log.Daemons;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.error.ApiError;
@@ -280,7 +281,8 @@ public final class StoreAccess {
     if (delayNanos == 0) {
       return submit(loop, command, () -> true).thenApply(Commands::decodeResponse);
     }
-    Executor later = CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, loop);
+    Executor later =
+        task -> Daemons.after(delayNanos, TimeUnit.NANOSECONDS).execute(() -> loop.execute(task));
     return CompletableFuture.completedFuture(command)
         .thenComposeAsync(delayed -> submit(loop, delayed, () -> true), later)
         .thenApply(Commands::decodeResponse);

@@ -113,8 +113,9 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   }
 
   static EmbeddedMember start(MemberConfig cluster, long member) {
-    Leadership leadership = new Leadership(member, RealThreads.INSTANCE);
-    RequestObservers observers = new RequestObservers(RealThreads.INSTANCE);
+    RealThreads threads = RealThreads.forCaller();
+    Leadership leadership = new Leadership(member, threads);
+    RequestObservers observers = new RequestObservers(threads);
     MemberAssembly parts;
     try {
       rejectIfInterrupted(member, null);

@@ -57,6 +57,7 @@ public record MemberAssembly(
     Sessions sessions,
     RaftNode node,
     PeerStore peerStore,
+    ApplicationThreads threads,
     boolean startedBlank)
     implements RunningMember {
   /** The maximum time that closing waits for a blocked logger. */
@@ -118,7 +119,16 @@ public record MemberAssembly(
       memberLog.of(node::status);
       rollback.forget();
       return new MemberAssembly(
-          directory, log, transport, store, machines, sessions, node, keeper, opened.isBlank());
+          directory,
+          log,
+          transport,
+          store,
+          machines,
+          sessions,
+          node,
+          keeper,
+          RealThreads.forCaller(),
+          opened.isBlank());
     } catch (UncheckedIOException e) {
       String what = String.valueOf(e.getMessage());
       if (e.getCause() instanceof CertificateFilesException) {
@@ -158,11 +168,6 @@ public record MemberAssembly(
   @Override
   public Identity identity() {
     return directory.identity();
-  }
-
-  @Override
-  public ApplicationThreads threads() {
-    return RealThreads.INSTANCE;
   }
 
   @Override

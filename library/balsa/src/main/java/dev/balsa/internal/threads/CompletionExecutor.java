@@ -1,5 +1,6 @@
 package dev.balsa.internal.threads;
 
+import dev.balsa.log.Daemons;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -34,11 +35,7 @@ final class CompletionExecutor implements Executor {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
-            Thread.ofPlatform()
-                .name(name)
-                .daemon()
-                .inheritInheritableThreadLocals(false)
-                .factory());
+            Daemons.named(name));
   }
 
   @Override
@@ -59,7 +56,7 @@ final class CompletionExecutor implements Executor {
     } catch (RejectedExecutionException | OutOfMemoryError noThread) {
       // A virtual thread may never be scheduled, so it does not count as starting.
       isWorkerStarting.set(false);
-      Thread.ofVirtual().name(name).start(this::work);
+      Thread.ofVirtual().name(name).inheritInheritableThreadLocals(false).start(this::work);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.balsa.internal.threads;
 
 import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.log.Daemons;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.sessions.SessionTicker;
 import java.security.SecureRandom;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** An implementation that uses real threads and the system clock. */
 public final class RealThreads implements ApplicationThreads {
-  public static final RealThreads INSTANCE = new RealThreads();
+  /** The threads for code that belongs to no application. */
+  public static final RealThreads INSTANCE = new RealThreads(RealThreads.class.getClassLoader());
 
   /**
    * The maximum number of platform threads in the process for callbacks, and again for completions.
@@ -29,17 +31,40 @@ public final class RealThreads implements ApplicationThreads {
   /** The maximum number of threads in the process that read tables. */
   static final int READERS_MAX = 16;
 
-  private static final long READER_IDLE_SECONDS = 10;
+  private static final long READER_IDLE_SECONDS = 2;
 
-  private final Executor readers = newReaders();
-  private final Executor completions =
+  private static final Executor READERS = newReaders();
+  private static final Executor COMPLETIONS =
       new CompletionExecutor("balsa-completion", PLATFORM_THREADS_MAX);
-  private final Semaphore callbackThreads = new Semaphore(PLATFORM_THREADS_MAX);
+  private static final Semaphore CALLBACK_THREADS = new Semaphore(PLATFORM_THREADS_MAX);
 
   private final NanoClock clock = NanoClock.system();
   private final SecureRandom random = new SecureRandom();
 
-  private RealThreads() {}
+  private final @Nullable ClassLoader contextLoader;
+
+  private RealThreads(@Nullable ClassLoader contextLoader) {
+    this.contextLoader = contextLoader;
+  }
+
+  /** Returns threads that run every task with the calling thread's context class loader. */
+  public static RealThreads forCaller() {
+    return new RealThreads(Thread.currentThread().getContextClassLoader());
+  }
+
+  /** Lends a thread that all applications share to this one. */
+  private Runnable inContext(Runnable task) {
+    return () -> {
+      Thread thread = Thread.currentThread();
+      ClassLoader before = thread.getContextClassLoader();
+      thread.setContextClassLoader(contextLoader);
+      try {
+        task.run();
+      } finally {
+        thread.setContextClassLoader(before);
+      }
+    };
+  }
 
   private static Executor newReaders() {
     ThreadPoolExecutor pool =
@@ -49,11 +74,7 @@ public final class RealThreads implements ApplicationThreads {
             READER_IDLE_SECONDS,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            Thread.ofPlatform()
-                .name("balsa-reader")
-                .daemon()
-                .inheritInheritableThreadLocals(false)
-                .factory());
+            Daemons.named("balsa-reader"));
     pool.allowCoreThreadTimeOut(true);
     return pool;
   }
@@ -93,8 +114,11 @@ public final class RealThreads implements ApplicationThreads {
 
   /** Never reuses a thread, because a thread that ends may still own a reentrant lock. */
   private void startCallback(Runnable task) {
-    if (!callbackThreads.tryAcquire()) {
-      Thread.ofVirtual().name("balsa-callback").start(task);
+    if (!CALLBACK_THREADS.tryAcquire()) {
+      Thread.ofVirtual()
+          .name("balsa-callback")
+          .inheritInheritableThreadLocals(false)
+          .start(inContext(task));
       return;
     }
     start(
@@ -103,24 +127,26 @@ public final class RealThreads implements ApplicationThreads {
           try {
             task.run();
           } finally {
-            callbackThreads.release();
+            CALLBACK_THREADS.release();
           }
         });
   }
 
   @Override
   public Executor completions() {
-    return completions;
+    return task -> COMPLETIONS.execute(inContext(task));
   }
 
   @Override
   public Executor readers() {
-    return readers;
+    return task -> READERS.execute(inContext(task));
   }
 
   @Override
   public Thread start(String name, Runnable task) {
-    return Thread.ofPlatform().name(name).daemon().start(task);
+    Thread thread = Daemons.named(name, contextLoader).newThread(task);
+    thread.start();
+    return thread;
   }
 
   @Override

@@ -16,13 +16,13 @@ import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.remote.RemoteBalsa;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.RealThreads;
+import dev.balsa.log.Daemons;
 import io.grpc.Status;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
@@ -43,9 +43,11 @@ final class Connector {
   private final @Nullable Supplier<Credentials> credentials;
   private final Duration requestTimeout;
   private final GrpcTransport transport;
+  private final RealThreads threads = RealThreads.forCaller();
 
   Connector(
       EtcdClient client,
+      ClientLoop loop,
       @Nullable EndpointDiscovery discovery,
       @Nullable Supplier<Credentials> credentials,
       Duration requestTimeout) {
@@ -53,7 +55,11 @@ final class Connector {
     this.discovery = discovery;
     this.credentials = credentials;
     this.requestTimeout = requestTimeout;
-    this.transport = new GrpcTransport(client, discovery);
+    this.transport = new GrpcTransport(client, loop);
+  }
+
+  RealThreads threads() {
+    return threads;
   }
 
   /** Returns the transport, which sends nothing until {@link #openTransport} has succeeded. */
@@ -77,7 +83,7 @@ final class Connector {
   void connectInBackground(RemoteBalsa balsa) {
     CompletableFuture<?> stopped = balsa.backend().stopped();
     Thread thread =
-        RealThreads.INSTANCE.start(
+        threads.start(
             "balsa-client-connect",
             () -> {
               try {
@@ -94,7 +100,7 @@ final class Connector {
   }
 
   private void connectUnless(CompletableFuture<?> stopped, Balsa balsa) {
-    Deadline quiet = Deadline.after(RealThreads.INSTANCE, Duration.ZERO);
+    Deadline quiet = Deadline.after(threads, Duration.ZERO);
     while (!stopped.isDone()) {
       try {
         connect(balsa);
@@ -106,7 +112,7 @@ final class Connector {
           throw start;
         }
         if (quiet.hasExpired() && !stopped.isDone()) {
-          quiet = Deadline.after(RealThreads.INSTANCE, WARNING_INTERVAL);
+          quiet = Deadline.after(threads, WARNING_INTERVAL);
           LOG.log(System.Logger.Level.WARNING, "The client keeps trying. " + failure.getMessage());
         }
         pause();
@@ -162,7 +168,7 @@ final class Connector {
     for (int attempts = 1; ; attempts++) {
       try {
         if (credentials != null) {
-          logIn(client, credentials, requestTimeout, deadline);
+          logIn(credentials, deadline);
         }
         MemberListResponse members =
             client.call(Rpc.MEMBER_LIST, MemberListRequest.getDefaultInstance(), until(deadline));
@@ -213,14 +219,14 @@ final class Connector {
     return false;
   }
 
-  private static void logIn(
-      EtcdClient client, Supplier<Credentials> supplier, Duration timeout, long deadlineNanos) {
+  private void logIn(Supplier<Credentials> supplier, long deadlineNanos) {
     Credentials first = requireNonNull(supplier.get(), "the supplier of credentials returned null");
     client.login(first.user(), first.password(), until(deadlineNanos));
     // The supplier may block, so it must not run on the connection's event loop.
     client.setCredentials(() ->
-        CompletableFuture.supplyAsync(supplier, RealThreads.INSTANCE.callbacks())
-            .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+        Daemons.orTimeout(
+                CompletableFuture.supplyAsync(supplier, threads.callbacks()),
+                requestTimeout.toMillis())
             .thenApply(current ->
                 AuthenticateRequest.newBuilder()
                     .setName(current.user())

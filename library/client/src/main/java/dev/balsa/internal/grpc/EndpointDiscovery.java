@@ -6,45 +6,42 @@ import dev.balsa.etcd.rpc.Member;
 import dev.balsa.etcd.rpc.MemberListRequest;
 import dev.balsa.etcd.rpc.MemberListResponse;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 
 /** Adds the client URLs of the voters to the configured endpoints, which always remain. */
-final class EndpointDiscovery implements AutoCloseable {
-  private static final int INTERVAL_SECONDS = 30;
+final class EndpointDiscovery {
+  private static final Duration INTERVAL = Duration.ofSeconds(30);
   private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::");
-  private static final Executor AFTER_INTERVAL =
-      CompletableFuture.delayedExecutor(INTERVAL_SECONDS, TimeUnit.SECONDS, Runnable::run);
 
   private final EtcdClient client;
+  private final Executor afterInterval;
   private final List<InetSocketAddress> configured;
   private final boolean tls;
-  private volatile boolean closed;
 
-  EndpointDiscovery(EtcdClient client, List<InetSocketAddress> configured, boolean tls) {
+  EndpointDiscovery(
+      EtcdClient client, ClientLoop loop, List<InetSocketAddress> configured, boolean tls) {
+    this.afterInterval = loop.after(INTERVAL);
     this.client = client;
     this.configured = configured;
     this.tls = tls;
   }
 
-  /** Applies a member list, and from then on reads a new one periodically. */
+  /** Applies a member list, and from then on reads a new one until the loop is closed. */
   void start(MemberListResponse members) {
     update(members);
-    AFTER_INTERVAL.execute(this::refresh);
+    afterInterval.execute(this::refresh);
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // After a failure, the endpoints stay as they are.
   private void refresh() {
-    if (!closed) {
-      AFTER_INTERVAL.execute(this::refresh);
-      client
-          .callAsync(Rpc.MEMBER_LIST, MemberListRequest.getDefaultInstance())
-          .thenAccept(this::update);
-    }
+    afterInterval.execute(this::refresh);
+    client
+        .callAsync(Rpc.MEMBER_LIST, MemberListRequest.getDefaultInstance())
+        .thenAccept(this::update);
   }
 
   private void update(MemberListResponse members) {
@@ -61,10 +58,5 @@ final class EndpointDiscovery implements AutoCloseable {
       }
     }
     client.setEndpoints(all);
-  }
-
-  @Override
-  public void close() {
-    closed = true;
   }
 }

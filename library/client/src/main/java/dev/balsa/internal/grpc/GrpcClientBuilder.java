@@ -10,7 +10,6 @@ import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.BalsaStartException.Kind;
 import dev.balsa.internal.remote.RemoteBalsa;
-import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.net.tls.CertificateFilesException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -164,15 +163,15 @@ public final class GrpcClientBuilder implements ClientBuilder {
             requireExactlyOnce,
             namespace);
     Connector connector = connector();
-    var client = new RemoteBalsa(connector.transport(), RealThreads.INSTANCE, settings);
+    var client = new RemoteBalsa(connector.transport(), connector.threads(), settings);
     try {
       if (lazy) {
         connector.connectInBackground(client);
       } else {
-        connector.connect(client);
+        ClientLoop.leavingNoThreadLocals(() -> connector.connect(client));
       }
       return client;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError e) {
       client.close();
       throw e;
     }
@@ -190,20 +189,23 @@ public final class GrpcClientBuilder implements ClientBuilder {
     List<InetSocketAddress> addresses = endpoints.stream().map(EndpointUrl::address).toList();
     // A frozen endpoint must leave time for others, both within a request and within the TTL.
     Duration share = Collections.min(List.of(requestTimeout, leaseTtl)).dividedBy(5);
+    var loop = ClientLoop.start();
     var client =
         new EtcdClient(
             addresses,
             ClientSettings.DEFAULT
                 .withSingleConnection()
+                .withChannelSetup(loop::attach)
                 .withoutRetryAfter()
                 .withTlsSupplier(contexts)
                 .withRequestTimeout(requestTimeout)
-                .withConnectTimeout(Collections.max(List.of(share, Duration.ofSeconds(1)))));
+                .withConnectTimeout(Collections.max(List.of(share, Duration.ofSeconds(1)))),
+            loop::after);
     // A member without a leader then rejects calls and ends streams, instead of letting them wait.
     client.setMetadata("hasleader", "true");
     var discovery =
-        discoverEndpoints ? new EndpointDiscovery(client, addresses, contexts != null) : null;
-    return new Connector(client, discovery, credentials, requestTimeout);
+        discoverEndpoints ? new EndpointDiscovery(client, loop, addresses, contexts != null) : null;
+    return new Connector(client, loop, discovery, credentials, requestTimeout);
   }
 
   private @Nullable Supplier<SSLContext> loadTls() {

@@ -27,6 +27,7 @@ import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.LeaseGrantResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.RevisionResponse;
+import dev.balsa.log.Daemons;
 import dev.balsa.node.sessions.SessionResult;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -47,10 +48,10 @@ final class GrpcTransport implements ClientTransport {
 
   /** A platform thread, because the application may have pinned all carrier threads. */
   private static final Executor NEW_THREAD =
-      task -> Thread.ofPlatform().daemon().name("balsa-client-watch").start(task);
+      task -> Daemons.named("balsa-client-watch").newThread(task).start();
 
   private final EtcdClient client;
-  private final @Nullable EndpointDiscovery discovery;
+  private final ClientLoop loop;
   private final ClusterIdCheck clusterId = new ClusterIdCheck();
   private volatile @Nullable GrpcWatchStream watchStream;
 
@@ -60,10 +61,10 @@ final class GrpcTransport implements ClientTransport {
    */
   private volatile @Nullable String delay = "the client has not connected yet";
 
-  /** Creates a transport that owns the client and the discovery. Calls fail until it is opened. */
-  GrpcTransport(EtcdClient client, @Nullable EndpointDiscovery discovery) {
+  /** Creates a transport that owns the client and its loop. Calls fail until it is opened. */
+  GrpcTransport(EtcdClient client, ClientLoop loop) {
     this.client = client;
-    this.discovery = discovery;
+    this.loop = loop;
   }
 
   void explainDelay(String errors) {
@@ -254,10 +255,8 @@ final class GrpcTransport implements ClientTransport {
 
   @Override
   public void close() {
-    if (discovery != null) {
-      discovery.close();
-    }
-    client.close();
+    ClientLoop.leavingNoThreadLocals(client::close);
+    loop.close();
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // The callback completes the result either way.

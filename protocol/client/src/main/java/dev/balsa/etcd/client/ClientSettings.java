@@ -1,6 +1,8 @@
 package dev.balsa.etcd.client;
 
+import io.grpc.netty.NettyChannelBuilder;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     Staleness}
  * @param singleConnection whether to use one endpoint at a time; see {@link EtcdClient}. The
  *     connect timeout then includes the TLS and HTTP/2 handshakes
+ * @param channelSetup adjusts each gRPC channel before it is built, as to give it threads
  */
 public record ClientSettings(
     Duration connectTimeout,
@@ -29,7 +32,8 @@ public record ClientSettings(
     @Nullable Supplier<SSLContext> tls,
     boolean retryAfter,
     boolean extensions,
-    boolean singleConnection) {
+    boolean singleConnection,
+    Consumer<NettyChannelBuilder> channelSetup) {
   /** Plaintext, 1 s to connect, 10 s per request, with retries and without extensions. */
   public static final ClientSettings DEFAULT =
       new ClientSettings(
@@ -38,7 +42,8 @@ public record ClientSettings(
           /* tls= */ null,
           /* retryAfter= */ true,
           /* extensions= */ false,
-          /* singleConnection= */ false);
+          /* singleConnection= */ false,
+          channel -> {});
 
   /**
    * Validates the settings.
@@ -62,13 +67,13 @@ public record ClientSettings(
   /** Returns a copy with the given connect timeout. */
   public ClientSettings withConnectTimeout(Duration timeout) {
     return new ClientSettings(
-        timeout, requestTimeout, tls, retryAfter, extensions, singleConnection);
+        timeout, requestTimeout, tls, retryAfter, extensions, singleConnection, channelSetup);
   }
 
   /** Returns a copy with the given request timeout; null saves a timer per call on both sides. */
   public ClientSettings withRequestTimeout(@Nullable Duration timeout) {
     return new ClientSettings(
-        connectTimeout, timeout, tls, retryAfter, extensions, singleConnection);
+        connectTimeout, timeout, tls, retryAfter, extensions, singleConnection, channelSetup);
   }
 
   /** Returns a copy with the given TLS context, or for plaintext if it is null. */
@@ -79,23 +84,36 @@ public record ClientSettings(
   /** Like {@link #withTls}, for a context that changes. The supplier must not throw. */
   public ClientSettings withTlsSupplier(@Nullable Supplier<SSLContext> contexts) {
     return new ClientSettings(
-        connectTimeout, requestTimeout, contexts, retryAfter, extensions, singleConnection);
+        connectTimeout,
+        requestTimeout,
+        contexts,
+        retryAfter,
+        extensions,
+        singleConnection,
+        channelSetup);
   }
 
   /** Returns a copy that fails instead of waiting when a member reports when to retry. */
   public ClientSettings withoutRetryAfter() {
     return new ClientSettings(
-        connectTimeout, requestTimeout, tls, false, extensions, singleConnection);
+        connectTimeout, requestTimeout, tls, false, extensions, singleConnection, channelSetup);
   }
 
   /** Returns a copy that requests Balsa's extensions. */
   public ClientSettings withExtensions() {
     return new ClientSettings(
-        connectTimeout, requestTimeout, tls, retryAfter, true, singleConnection);
+        connectTimeout, requestTimeout, tls, retryAfter, true, singleConnection, channelSetup);
   }
 
   /** Returns a copy that uses one endpoint at a time. */
   public ClientSettings withSingleConnection() {
-    return new ClientSettings(connectTimeout, requestTimeout, tls, retryAfter, extensions, true);
+    return new ClientSettings(
+        connectTimeout, requestTimeout, tls, retryAfter, extensions, true, channelSetup);
+  }
+
+  /** Returns a copy with the given {@link #channelSetup}. */
+  public ClientSettings withChannelSetup(Consumer<NettyChannelBuilder> setup) {
+    return new ClientSettings(
+        connectTimeout, requestTimeout, tls, retryAfter, extensions, singleConnection, setup);
   }
 }

@@ -79,6 +79,7 @@ final class Endpoint implements AutoCloseable {
           .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
           .defaultServiceConfig(RANDOM_ADDRESS);
     }
+    settings.channelSetup().accept(builder);
     Supplier<SSLContext> tls = settings.tls();
     channel = (tls == null ? builder.usePlaintext() : builder.sslContext(http2(tls.get()))).build();
   }

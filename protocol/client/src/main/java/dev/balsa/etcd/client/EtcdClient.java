@@ -103,7 +103,12 @@ public final class EtcdClient implements AutoCloseable {
                 time.toMillis(), TimeUnit.MILLISECONDS, Runnable::run));
   }
 
-  EtcdClient(
+  /**
+   * Like {@link #EtcdClient(List, ClientSettings)}, with the caller's timer.
+   *
+   * @param delay returns an executor that runs tasks, which never block, after the given time
+   */
+  public EtcdClient(
       List<InetSocketAddress> addresses,
       ClientSettings settings,
       Function<Duration, Executor> delay) {
