@@ -42,6 +42,7 @@ public final class Daemons {
   }
 
   /** Returns a factory of threads for the code of the application that has the given loader. */
+  @SuppressWarnings("ThreadPriorityCheck") // Otherwise the priority would be inherited.
   public static ThreadFactory named(String name, @Nullable ClassLoader contextLoader) {
     return task -> {
       ThreadGroup root = Thread.currentThread().getThreadGroup();

@@ -6,6 +6,7 @@ import dev.balsa.Machine;
 import dev.balsa.MemberBuilder;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.server.ClientPort;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,6 +48,7 @@ public final class Application implements AutoCloseable {
   }
 
   /** Starts and uses everything, given three free ports. */
+  @SuppressWarnings("ThreadPriorityCheck") // No other thread may inherit the priority.
   public Application(Path directory, List<Integer> ports) throws InterruptedException {
     REQUEST.set(this);
     Thread.currentThread().setPriority(Thread.MIN_PRIORITY);
@@ -61,7 +63,8 @@ public final class Application implements AutoCloseable {
       use(own(cluster.directory(directory.resolve("2")).id(2).start()));
       use(member);
       member.machine(Total.class).apply(new Order(1));
-      ClientPort port = own(ClientPort.open(member, new InetSocketAddress("127.0.0.1", 0)));
+      ClientPort port =
+          own(ClientPort.open(member, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
       String endpoint = "127.0.0.1:" + port.address().getPort();
       use(own(Balsa.client(endpoint).requestTimeout(PATIENCE).connect()));
       expectFailure(

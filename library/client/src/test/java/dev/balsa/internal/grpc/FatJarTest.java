@@ -8,12 +8,10 @@ import dev.balsa.server.ClientPort;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Enumeration;
@@ -34,15 +32,11 @@ class FatJarTest {
   }
 
   /** Loads the class path again, with fewer service files. */
-  private static final class FatJar extends URLClassLoader {
+  private static final class FatJar extends ClassPathCopy {
     private final Kept kept;
 
     FatJar(Kept kept) throws IOException {
-      super(new URL[0], getPlatformClassLoader());
       this.kept = kept;
-      for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-        addURL(Path.of(entry).toUri().toURL());
-      }
     }
 
     @Override

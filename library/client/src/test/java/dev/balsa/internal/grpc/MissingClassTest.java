@@ -4,13 +4,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Balsa;
 import dev.balsa.testing.SystemTest;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,15 +14,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SystemTest
 class MissingClassTest {
   /** Loads the class path again, without the classes whose names have a prefix. */
-  private static final class Without extends URLClassLoader {
+  private static final class Without extends ClassPathCopy {
     private final String hidden;
 
     Without(String hidden) throws IOException {
-      super(new URL[0], getPlatformClassLoader());
       this.hidden = hidden;
-      for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-        addURL(Path.of(entry).toUri().toURL());
-      }
     }
 
     @Override
