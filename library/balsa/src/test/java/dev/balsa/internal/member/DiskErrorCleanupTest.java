@@ -5,15 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.Clusters;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.RequestFailedException;
+import dev.balsa.testing.Await;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testing.SystemTest;
 import dev.balsa.testing.TinyTables;
 import dev.balsa.testing.files.MemoryVolume;
 import java.io.IOException;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -21,6 +25,24 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class DiskErrorCleanupTest {
   private static final int KIB = 1 << 10;
   private static final String VALUE = "v".repeat(2 * KIB);
+
+  private static Set<Thread> before = Set.of();
+
+  @BeforeAll
+  static void recordThreads() {
+    before = Thread.getAllStackTraces().keySet();
+  }
+
+  /** Waits once for all seeds, because the shared threads end only when they have been idle. */
+  @AfterAll
+  static void noThreadRemains() {
+    Await.until(
+        "the members' threads have ended",
+        () ->
+            Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(
+                    thread -> thread.getName().startsWith("balsa-") && !before.contains(thread)));
+  }
 
   static LongStream seeds() {
     return Seeds.take(Effort.choose(30, 60, 2000));
