@@ -404,8 +404,9 @@ public interface Balsa extends AutoCloseable {
    * failover is not reported. Reachability says nothing about a lock; see {@link
    * dev.balsa.recipes.Hold#onLost}.
    *
-   * <p>The listener has its own thread and may block, in which case it may skip changes. Exceptions
-   * are logged. It is not told that this instance has stopped; see {@link #terminated}.
+   * <p>The listener runs on a background thread and may block, in which case it may skip changes.
+   * If it throws, it is called again. It is not told that this instance has stopped; see {@link
+   * #terminated}.
    *
    * @param listener receives true if the cluster is reachable
    * @return the subscription, which ends with this instance

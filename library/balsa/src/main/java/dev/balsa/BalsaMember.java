@@ -174,9 +174,9 @@ public interface BalsaMember extends Balsa {
    * call if it is true already. It concerns the leader of the Raft cluster. To choose a process for
    * a job, use {@link LeaderElection#onLeader}, which also works on clients.
    *
-   * <p>All leadership callbacks run in order on one dedicated thread. A term that ends before its
-   * callbacks begin is skipped. A slow callback delays later callbacks but not the member.
-   * Exceptions are logged.
+   * <p>All leadership callbacks run in order, one at a time. A term that ends before its callbacks
+   * begin is skipped. A slow callback delays later callbacks but not the member. Exceptions are
+   * logged.
    *
    * @param callback receives the term, which increases with each leader and can serve as a fencing
    *     token
@@ -186,7 +186,8 @@ public interface BalsaMember extends Balsa {
 
   /**
    * Registers a callback that runs each time this member stops being the leader, including when it
-   * closes or fails. Another member may already be the leader by then.
+   * closes or fails. Another member may already be the leader by then. A callback that throws is
+   * called up to three more times, and each exception is logged.
    *
    * @param callback receives the term that has ended
    * @return the subscription, which removes the callback

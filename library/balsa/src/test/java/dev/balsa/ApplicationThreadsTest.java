@@ -10,6 +10,7 @@ import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedValue;
 import dev.balsa.recipes.Hold;
+import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
@@ -128,7 +129,11 @@ class ApplicationThreadsTest {
         .allSatisfy((name, thread) ->
             assertThat(thread.getName())
                 .as(name)
-                .isIn("balsa-completion", "balsa-callback", Thread.currentThread().getName()));
+                .isIn(
+                    "balsa-completion",
+                    "balsa-callback",
+                    "balsa-termination",
+                    Thread.currentThread().getName()));
   }
 
   @Test
@@ -228,23 +233,9 @@ class ApplicationThreadsTest {
     try (BalsaMember balsa = Clusters.of(1).directory(root).start(1)) {
       DistributedMap<String, Integer> map = balsa.map("map", Integer.class);
       map.put("key", 7);
-      int carriers =
-          Integer.getInteger(
-              "jdk.virtualThreadScheduler.parallelism", Runtime.getRuntime().availableProcessors());
-      AtomicInteger pinned = new AtomicInteger();
       CompletableFuture<Boolean> release = new CompletableFuture<>();
       try {
-        for (int i = 0; i < carriers; i++) {
-          // A stack walk calls back from a native frame, which pins the thread to its carrier.
-          Thread.startVirtualThread(() ->
-              StackWalker.getInstance()
-                  .walk(frames -> {
-                    pinned.incrementAndGet();
-                    return release.join();
-                  }));
-        }
-        Await.until("all carriers are occupied", () -> pinned.get() == carriers);
-        Thread starved = Thread.startVirtualThread(() -> {});
+        Thread starved = occupyCarriers(release);
 
         assertThat(Await.result(map.getAsync("key"))).isEqualTo(7);
         assertThat(Await.result(balsa.async(() -> map.get("key")))).isEqualTo(7);
@@ -253,6 +244,99 @@ class ApplicationThreadsTest {
       } finally {
         release.complete(true);
       }
+    }
+  }
+
+  /** Returns a virtual thread that cannot run before the release. */
+  private static Thread occupyCarriers(CompletableFuture<Boolean> release) throws Exception {
+    int carriers =
+        Integer.getInteger(
+            "jdk.virtualThreadScheduler.parallelism", Runtime.getRuntime().availableProcessors());
+    AtomicInteger pinned = new AtomicInteger();
+    for (int i = 0; i < carriers; i++) {
+      // A stack walk calls back from a native frame, which pins the thread to its carrier.
+      Thread.startVirtualThread(() ->
+          StackWalker.getInstance()
+              .walk(frames -> {
+                pinned.incrementAndGet();
+                return release.join();
+              }));
+    }
+    Await.until("all carriers are occupied", () -> pinned.get() == carriers);
+    return Thread.startVirtualThread(() -> {});
+  }
+
+  @Test
+  @SystemTest
+  void leadershipPassesWhileTheApplicationOccupiesAllItsThreads() throws Exception {
+    CompletableFuture<Boolean> release = new CompletableFuture<>();
+    try (BalsaMember balsa = Clusters.of(1).directory(root).start(1)) {
+      try {
+        AtomicInteger blocked = new AtomicInteger();
+        Callable<Boolean> block = () -> blocked.incrementAndGet() > 0 && release.join();
+        for (int i = 0; i < 300; i++) {
+          var unused = balsa.async(block);
+          balsa
+              .value("v", Long.class)
+              .follow(value -> {
+                blocked.incrementAndGet();
+                release.join();
+              });
+        }
+        Await.until("both pools are full", () -> blocked.get() >= 2 * 256);
+        Thread starved = occupyCarriers(release);
+
+        LeaderElection first = balsa.election("e").campaign();
+        assertThat(first.waitUntilLeader(Await.TIMEOUT)).isNotNull();
+        LeaderElection second = balsa.election("e").campaign();
+        first.resign();
+        assertThat(second.waitUntilLeader(Await.TIMEOUT)).isNotNull();
+        assertThat(starved.isAlive()).as("no carrier was free").isTrue();
+      } finally {
+        release.complete(true);
+      }
+    }
+  }
+
+  @Test
+  @SystemTest
+  void retriesDuringAnOutageShareFewThreads() throws Exception {
+    var cluster = Clusters.of(3).settings(Clusters.withRequestTimeout(200));
+    try (BalsaMember alone = cluster.directory(root).start(1)) {
+      Set<Thread> before = Thread.getAllStackTraces().keySet();
+      for (int i = 0; i < 100; i++) {
+        alone.election("e" + i).campaign();
+        alone.map("m", Long.class).follow(state -> {});
+        alone.map("m", Long.class).listen(change -> {});
+      }
+      assertThat(Thread.getAllStackTraces().keySet())
+          .filteredOn(thread -> !before.contains(thread))
+          .hasSizeLessThan(50);
+    }
+  }
+
+  @Test
+  @SystemTest
+  void idleListenersCandidatesAndLeadersHaveNoThread() throws Exception {
+    try (BalsaMember balsa = Clusters.of(1).directory(root).start(1)) {
+      Set<Thread> before = Thread.getAllStackTraces().keySet();
+      AtomicInteger leaders = new AtomicInteger();
+      for (int i = 0; i < 100; i++) {
+        LeaderElection election = balsa.election("e" + i / 2);
+        election.onLeader(hold -> leaders.incrementAndGet());
+        election.onLeaderChange(leader -> {});
+        election.campaign();
+        balsa.map("m", Long.class).listen(change -> {});
+        balsa.onReachabilityChange(isReachable -> {});
+      }
+      Await.until("each election has a leader", () -> leaders.get() == 50);
+      Await.until(
+          "the threads have ended",
+          () ->
+              Thread.getAllStackTraces().keySet().stream()
+                      .filter(thread -> !before.contains(thread))
+                      .count()
+                  < 25);
     }
   }
 }

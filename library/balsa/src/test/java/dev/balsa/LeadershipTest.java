@@ -38,7 +38,7 @@ class LeadershipTest {
 
   @AfterEach
   void close() {
-    leadership.callbacks().close(Await.TIMEOUT.toMillis());
+    leadership.callbacks().close();
   }
 
   private void listen() {
@@ -67,7 +67,6 @@ class LeadershipTest {
   @Test
   void notifiesLeaderOnlyAfterEntryOfItsTermIsApplied() throws Exception {
     listen();
-    leadership.callbacks().start();
     becomes(RoleName.LEADER, 3);
     applies(2);
     assertThat(leadership.callbacks().term()).isZero();
@@ -81,7 +80,6 @@ class LeadershipTest {
   @Test
   void reportsEndOfTermBeforeNextTerm() throws Exception {
     listen();
-    leadership.callbacks().start();
     becomes(RoleName.LEADER, 3);
     applies(3);
     assertThat(next()).isEqualTo("leader 3");
@@ -105,7 +103,6 @@ class LeadershipTest {
           await(release);
         });
     listen();
-    leadership.callbacks().start();
     becomes(RoleName.LEADER, 1);
     applies(1);
     await(blocked);
@@ -118,7 +115,7 @@ class LeadershipTest {
     release.countDown();
     assertThat(next()).isEqualTo("follower 1");
     assertThat(next()).isEqualTo("leader 5");
-    leadership.callbacks().close(Await.TIMEOUT.toMillis());
+    leadership.callbacks().close();
     assertThat(next()).isEqualTo("follower 5");
     assertThat(calls).isEmpty();
   }
@@ -136,7 +133,6 @@ class LeadershipTest {
           }
         });
     listen();
-    leadership.callbacks().start();
     becomes(RoleName.LEADER, 1);
     applies(1);
     assertThat(next()).isEqualTo("follower 1");
@@ -145,7 +141,6 @@ class LeadershipTest {
 
   @Test
   void acceptsMaximumDuration() throws Exception {
-    leadership.callbacks().start();
     becomes(RoleName.LEADER, 1);
     applies(1);
     assertThat(leadership.callbacks().await(ChronoUnit.FOREVER.getDuration())).isTrue();
@@ -153,13 +148,12 @@ class LeadershipTest {
 
   @Test
   void lateListenerIsNotifiedOnce() throws Exception {
-    leadership.callbacks().start();
     becomes(RoleName.LEADER, 1);
     applies(1);
     assertThat(leadership.callbacks().await(Await.TIMEOUT)).isTrue();
     listen();
     assertThat(next()).isEqualTo("leader 1");
-    leadership.callbacks().close(Await.TIMEOUT.toMillis());
+    leadership.callbacks().close();
     assertThat(next()).isEqualTo("follower 1");
     assertThat(calls).isEmpty();
   }
@@ -172,7 +166,6 @@ class LeadershipTest {
           throw new IllegalStateException("a clumsy callback");
         });
     listen();
-    leadership.callbacks().start();
     becomes(RoleName.LEADER, 1);
     applies(1);
     assertThat(next()).isEqualTo("leader 1");
@@ -194,11 +187,10 @@ class LeadershipTest {
             interrupted.countDown();
           }
         });
-    leadership.callbacks().start();
     becomes(RoleName.LEADER, 1);
     applies(1);
     await(entered);
-    leadership.callbacks().close(10);
+    leadership.callbacks().close();
     assertThat(interrupted.await(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
   }
 

@@ -77,8 +77,8 @@ public abstract class BalsaInstance implements Balsa {
       int leaseSeconds,
       String address) {
     this.namespace = namespace;
-    this.reachability = new Reachability(backend);
     this.requests = new Requests(backend);
+    this.reachability = new Reachability(requests);
     this.recipes =
         new RecipeContext(requests, new SharedLease(requests, leasePrefix, leaseSeconds), address);
   }

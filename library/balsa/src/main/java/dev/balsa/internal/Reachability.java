@@ -3,15 +3,15 @@ package dev.balsa.internal;
 import dev.balsa.Balsa;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.backend.Backend;
+import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Callback;
 import dev.balsa.internal.threads.CallbackList;
-import dev.balsa.internal.threads.Deadline;
-import dev.balsa.internal.threads.Signal;
-import dev.balsa.log.AsyncLogger;
+import dev.balsa.internal.threads.SerialTask;
 import dev.balsa.recipes.Subscription;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * to them. Thread-safe.
  */
 final class Reachability {
-  private static final System.Logger LOGGER = AsyncLogger.of(Subscription.class);
-
   /** The pause between checks, and the timeout of the first one. */
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -35,28 +33,28 @@ final class Reachability {
   private final ApplicationThreads threads;
   private final CallbackList<Consumer<Boolean>> callbacks;
 
-  /** Wakes the thread of each listener. */
-  private final List<Signal> signals = new CopyOnWriteArrayList<>();
+  private final List<SerialTask> reporters = new CopyOnWriteArrayList<>();
 
   /** The result of the last check, or null if there is no current one. */
   private volatile @Nullable Boolean isReachable;
 
   private boolean isChecking;
 
-  Reachability(Backend backend) {
-    this.backend = backend;
+  Reachability(Requests requests) {
+    this.backend = requests.backend();
     this.threads = backend.threads();
-    this.callbacks = new CallbackList<>(threads);
+    this.callbacks = new CallbackList<>(requests.listeners());
     var unused = backend.stopped().thenRun(() -> callbacks.end(null));
   }
 
   /** Adds a listener of the instance that owns the backend. */
   synchronized Subscription add(Balsa balsa, Consumer<Boolean> listener) {
     Callback<Consumer<Boolean>> callback = callbacks.add(listener);
-    Signal signal = new Signal();
-    signals.add(signal);
-    callback.whenEnded(signal::raise);
-    threads.callbacks().execute(() -> report(callback, signal));
+    SerialTask reporter =
+        callback.<Boolean>reporter("a reachability listener", () -> isReachable, Consumer::accept);
+    reporters.add(reporter);
+    callback.whenEnded(() -> reporters.remove(reporter));
+    reporter.request();
     if (!isChecking) {
       isChecking = true;
       threads.start("balsa-reachability", () -> check(balsa));
@@ -72,9 +70,9 @@ final class Reachability {
       try {
         boolean isReady = isReady(balsa, isReachable == null ? INTERVAL : timeout);
         // The check also fails when the instance stops, which ends the listeners instead.
-        if (!backend.stopped().isDone()) {
+        if (!backend.stopped().isDone() && !Objects.equals(isReachable, isReady)) {
           isReachable = isReady;
-          signals.forEach(Signal::raise);
+          reporters.forEach(SerialTask::request);
         }
         threads.await(backend.stopped(), INTERVAL.toNanos());
       } catch (InterruptedException ignored) {
@@ -97,34 +95,5 @@ final class Reachability {
     } catch (RequestFailedException denied) {
       return false;
     }
-  }
-
-  private void report(Callback<Consumer<Boolean>> callback, Signal signal) {
-    try {
-      Boolean reported = null;
-      while (!callback.hasEnded()) {
-        Boolean current = isReachable;
-        if (current == null || current.equals(reported)) {
-          signal.await(Deadline.never(threads));
-        } else {
-          reported = current;
-          deliver(callback, current);
-        }
-      }
-    } catch (InterruptedException stopped) {
-      callback.end(stopped);
-    } finally {
-      signals.remove(signal);
-    }
-  }
-
-  private static void deliver(Callback<Consumer<Boolean>> callback, boolean isReachable) {
-    try {
-      callback.invoke(listener -> listener.accept(isReachable));
-    } catch (Throwable thrown) {
-      LOGGER.log(System.Logger.Level.WARNING, "a reachability listener threw an exception", thrown);
-    }
-    // Clear any interrupt set by the listener, which would end the subscription.
-    Thread.interrupted();
   }
 }

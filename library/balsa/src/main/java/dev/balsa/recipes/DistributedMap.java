@@ -361,8 +361,7 @@ public interface DistributedMap<K, V> {
    * latest state: after the next change, or a pause that grows from 0.1 to 10 seconds. An entry
    * that cannot be decoded is logged as an error and left out. If this instance may not read the
    * map, or the map exceeds 32 MiB or the budget of a read, {@link Subscription#terminated} fails
-   * with a {@link RejectedException}, which is also logged. Closing the subscription or this
-   * instance waits up to one second for a running call, unless the listener itself closes it.
+   * with a {@link RejectedException}, which is also logged.
    *
    * <p>Each subscription keeps the whole map in memory, both encoded and decoded. It decodes only
    * the entries that have changed, so successive states share their keys and values, which you must
@@ -378,7 +377,8 @@ public interface DistributedMap<K, V> {
   /**
    * Passes every later change to a listener: once, in order and one call at a time, on a background
    * thread. A listener may block. One that falls behind the cluster's history receives a {@link
-   * MapChange.Gap}. Exceptions that it throws are logged.
+   * MapChange.Gap}. If it throws, the exception is logged, and it receives a gap in place of that
+   * change, repeatedly until it returns normally. Later changes follow.
    *
    * <p>If the cluster is unavailable, this method returns after at most the request timeout. The
    * listener then starts when the cluster is back, with a {@link MapChange.Gap}.

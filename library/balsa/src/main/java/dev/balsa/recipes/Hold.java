@@ -48,17 +48,19 @@ public interface Hold extends AutoCloseable {
 
   /**
    * Registers an action that runs once, on its own thread, if this hold is lost or has already been
-   * lost. It does not run if the hold is closed first. Exceptions from the action are logged.
+   * lost. It does not start after the hold has been closed, even if the loss came first. If it
+   * throws, the exception is logged, and {@link Subscription#terminated} fails with it.
    *
    * @param action the action
    * @return the subscription, which removes the action; it ends when the action has returned or
-   *     this hold is closed first
+   *     this hold is closed
    */
   Subscription onLost(Runnable action);
 
   /**
    * Releases this hold, even if the thread is interrupted. If the cluster does not respond within
-   * the request timeout, the release continues in the background. Further calls have no effect.
+   * the request timeout, the release continues in the background. Waits up to a second for a
+   * running {@link #onLost} action. Further calls have no effect.
    *
    * @throws LockLostException if the hold was lost, so another process may have acquired it
    */

@@ -50,11 +50,12 @@ public interface LeaderElection extends AutoCloseable {
 
   /**
    * Registers a listener that is called whenever this candidate becomes the leader, and also if it
-   * already is. One thread makes all calls in order: for each token, first {@code onLeader} and
-   * then {@code onFollower}.
+   * already is. The calls are made one at a time: for each token, first {@code onLeader} and then
+   * {@code onFollower}.
    *
    * <p>If the listener throws, the exception is logged, and this candidate resigns and campaigns
-   * again after a second. A listener that is still running when the hold is lost is interrupted.
+   * again after a second. A listener that is still running when the hold is lost, or closed by
+   * another thread, is interrupted.
    *
    * @param listener receives the hold of the term
    * @return the subscription, which removes the listener
@@ -65,7 +66,8 @@ public interface LeaderElection extends AutoCloseable {
   /**
    * Registers a listener that is called whenever this candidate stops being the leader. After a
    * lost lease, another candidate may already lead. Register it before campaigning, so that it
-   * misses no call. Exceptions are logged.
+   * misses no call. If it throws, it is called up to three more times. If all calls fail, this
+   * participant closes, and its subscriptions fail with the cause.
    *
    * @param listener receives the token of the term that has ended
    * @return the subscription, which removes the listener
@@ -74,8 +76,8 @@ public interface LeaderElection extends AutoCloseable {
 
   /**
    * Registers a listener that is called with the current leader and after each change, until this
-   * participant is closed. It has its own thread, and may skip leaders that were replaced quickly.
-   * Exceptions are logged.
+   * participant is closed. It runs on a background thread, and may skip leaders that were replaced
+   * quickly. If it throws, it is called again.
    *
    * @param listener receives the leader's value, or empty if there is no candidate
    * @return the subscription, which removes the listener
@@ -137,8 +139,9 @@ public interface LeaderElection extends AutoCloseable {
 
   /**
    * Leaves the election and stops observing it. Waits up to a second for the listeners, and then
-   * interrupts an {@code onLeader} listener that is still running. The next leader starts when
-   * {@code onFollower} has returned, even if that is later. Further calls have no effect.
+   * interrupts an {@code onLeader} listener that is still running and waits once more. The next
+   * leader starts when {@code onFollower} has returned, even if that is later. Further calls have
+   * no effect.
    */
   @Override
   void close();

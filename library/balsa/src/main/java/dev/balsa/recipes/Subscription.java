@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * changes.close(); // prints no further changes
  * }
  *
+ * <p>All callbacks follow one contract for how they end, fail and use threads. It is stated in the
+ * section "Callbacks" of the guide, in {@code docs/library/recipes/README.md#callbacks}.
+ *
  * <p>Applications must not implement this interface; a release may add methods.
  */
 public interface Subscription extends AutoCloseable {
@@ -20,15 +23,16 @@ public interface Subscription extends AutoCloseable {
    * Returns a future that completes when the listener can no longer be called. It completes
    * normally if this subscription or its source is closed, or its {@code Balsa} instance stops. It
    * fails with the cause if the cluster ends the subscription, for example after the client has
-   * lost its permission to read a map or an election. Dependent actions may block.
+   * lost its permission to read a map or an election, or if a callback throws and will not be
+   * called again. Dependent actions may block.
    *
    * @return a new future; completing or canceling it has no effect on this subscription
    */
   CompletableFuture<@Nullable Void> terminated();
 
   /**
-   * Removes the listener. It does not wait for a call in progress, except as specified by {@link
-   * DistributedMap#follow}. Idempotent.
+   * Removes the listener, so that no further call starts. Waits up to a second for a call in
+   * progress, unless that is the caller. Idempotent.
    */
   @Override
   void close();

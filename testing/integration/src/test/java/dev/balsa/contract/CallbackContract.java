@@ -14,6 +14,7 @@ import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
+import dev.balsa.recipes.MapChange;
 import dev.balsa.testing.Await;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +22,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -112,14 +112,16 @@ interface CallbackContract extends Deployment {
   @Test
   default void failedListenersReceiveLaterChanges() throws Exception {
     String name = newName();
-    AtomicInteger changes = new AtomicInteger();
+    List<MapChange<String, String>> changes = new CopyOnWriteArrayList<>();
     List<Optional<String>> leaders = new CopyOnWriteArrayList<>();
     DistributedMap<String, String> map = first().map(name, String.class);
     try (LeaderElection election = first().election(name);
         var _ =
-            map.listen(_ -> {
-              changes.incrementAndGet();
-              fail();
+            map.listen(change -> {
+              changes.add(change);
+              if (change instanceof MapChange.Put) {
+                fail();
+              }
             })) {
       election.onLeaderChange(leader -> {
         leaders.add(leader);
@@ -129,7 +131,11 @@ interface CallbackContract extends Deployment {
       election.campaign("one").waitUntilLeader();
       map.put("a", "1");
       map.put("b", "2");
-      Await.until("all changes are reported", () -> changes.get() == 2 && leaders.size() == 2);
+      Await.until(
+          "all changes are reported",
+          () -> changes.size() == 4 && leaders.contains(Optional.of("one")));
+      assertThat(changes.get(1)).isEqualTo(new MapChange.Gap<>(changes.get(0).revision()));
+      assertThat(changes.get(3)).isEqualTo(new MapChange.Gap<>(changes.get(2).revision()));
     }
   }
 

@@ -70,6 +70,7 @@ abstract class ContractSuite
         LockContract,
         StateContract,
         CallContract,
+        ClosingContract,
         CallbackContract {
   static final TestConfiguration CONFIGURATION = TestConfiguration.CURRENT;
   static final String PASSWORD = "secret";

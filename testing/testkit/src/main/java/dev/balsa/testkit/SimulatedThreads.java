@@ -5,6 +5,7 @@ import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.internal.threads.Uninterruptibly;
 import dev.balsa.node.sessions.SessionTicker;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -71,6 +72,17 @@ final class SimulatedThreads implements ApplicationThreads {
   @Override
   public <T extends @Nullable Object> ApplicationFuture<T> future() {
     return new SimulatedFuture<>();
+  }
+
+  @Override
+  public void schedule(Duration delay, Runnable task) {
+    // A thread that waits is paused and killed with its process.
+    start(
+        "balsa-timer",
+        () -> {
+          Uninterruptibly.await(() -> await(new CompletableFuture<>(), delay.toNanos()));
+          task.run();
+        });
   }
 
   @Override

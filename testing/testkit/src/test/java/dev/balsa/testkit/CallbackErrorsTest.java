@@ -17,8 +17,10 @@ class CallbackErrorsTest {
     List<Object> seen = new ArrayList<>();
     Subscription subscription =
         map.listen(change -> {
-          seen.add(change);
-          throw new NoClassDefFoundError("on purpose");
+          seen.add(change.getClass().getSimpleName());
+          if (seen.size() == 1) {
+            throw new NoClassDefFoundError("on purpose");
+          }
         });
 
     map.put("a", "1");
@@ -26,7 +28,7 @@ class CallbackErrorsTest {
     cluster.advance(Duration.ofSeconds(1));
     subscription.close();
 
-    assertThat(seen).hasSize(2);
+    assertThat(seen).containsExactly("Put", "Gap", "Put");
   }
 
   @Test

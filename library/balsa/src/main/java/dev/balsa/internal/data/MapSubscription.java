@@ -8,15 +8,16 @@ import dev.balsa.internal.locks.Retries;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Callback;
-import dev.balsa.internal.threads.Deadline;
-import dev.balsa.internal.threads.Signal;
+import dev.balsa.internal.threads.SerialTask;
 import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.MapChange;
 import dev.balsa.recipes.Subscription;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -24,7 +25,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the events of a watch to an application's listener, on a dedicated thread. */
+/** Passes the events of a watch to an application's listener, in a serial task. */
 final class MapSubscription<K, V> implements WatchListener {
   private static final System.Logger LOGGER = AsyncLogger.of(Subscription.class);
 
@@ -32,14 +33,17 @@ final class MapSubscription<K, V> implements WatchListener {
   private static final long BUFFER_BYTES_MAX = 256 << 10;
 
   private final Requests requests;
-  private final ApplicationThreads threads;
   private final KeyRange keys;
   private final Function<Change, MapChange<K, V>> decoder;
   private final Callback<Consumer<MapChange<K, V>>> callback;
-  private final Signal arrived = new Signal();
+  private final SerialTask task;
+  private volatile @Nullable Watch source;
+
+  /** The changes that the task has taken from the buffer and not delivered yet. */
+  private final Deque<Supplier<MapChange<K, V>>> batch = new ArrayDeque<>();
 
   /** Decoding runs the application's codecs, so it is left to the listener's thread. */
-  private List<Supplier<MapChange<K, V>>> buffer = new ArrayList<>();
+  private final List<Supplier<MapChange<K, V>>> buffer = new ArrayList<>();
 
   private long bufferBytes;
 
@@ -49,65 +53,63 @@ final class MapSubscription<K, V> implements WatchListener {
       Function<Change, MapChange<K, V>> decoder,
       Consumer<MapChange<K, V>> listener) {
     this.requests = requests;
-    this.threads = requests.threads();
     this.keys = keys;
     this.decoder = decoder;
-    this.callback = new Callback<>(threads, listener);
+    this.callback = requests.listeners().add(listener);
+    ApplicationThreads threads = requests.threads();
+    this.task = new SerialTask("a map's listener", threads, threads.completions(), this::deliver);
   }
 
   /**
-   * Starts watching, or leaves that to the listener's thread if the cluster is unavailable.
+   * Starts watching, or leaves that to a worker if the cluster is unavailable.
    *
    * @param afterRevision asks the cluster for the revision after which changes are delivered
    * @param startsNow whether that is the current revision, so that a late start is a gap
    */
   Subscription start(LongSupplier afterRevision, boolean startsNow) {
-    callback.whenEnded(arrived::raise);
     // During an outage, only the first of an application's listeners makes it wait for a timeout.
     if (requests.waitingListeners().get() == 0) {
       try {
-        Watch source = watch(afterRevision.getAsLong());
-        threads.callbacks().execute(() -> run(source));
+        watch(afterRevision.getAsLong());
         return callback;
-      } catch (RejectedException failure) {
-        if (failure.reason() != RejectedException.Reason.UNAVAILABLE
+      } catch (RuntimeException failure) {
+        if (!(failure instanceof RejectedException rejected)
+            || rejected.reason() != RejectedException.Reason.UNAVAILABLE
             || Thread.currentThread().isInterrupted()) {
+          callback.end(failure);
           throw failure;
         }
       }
     }
     requests.waitingListeners().incrementAndGet();
-    threads.callbacks().execute(() -> runAfterOutage(afterRevision, startsNow));
+    Retries.inBackground(requests, () -> true, () -> startLate(afterRevision, startsNow));
     return callback;
   }
 
-  private void runAfterOutage(LongSupplier afterRevision, boolean startsNow) {
-    long revision;
+  /** Makes one attempt to start after an outage, and throws if it should be repeated. */
+  private void startLate(LongSupplier afterRevision, boolean startsNow) {
     try {
-      revision =
-          Retries.until(
-              Deadline.never(threads), () -> callback.hasEnded() ? 0 : afterRevision.getAsLong());
+      if (!callback.hasEnded()) {
+        long revision = afterRevision.getAsLong();
+        if (startsNow) {
+          onGap(revision);
+        }
+        watch(revision);
+      }
     } catch (RuntimeException failure) {
+      if (!Retries.isPermanent(failure)) {
+        throw failure;
+      }
       onFailure(failure);
-      return;
-    } catch (InterruptedException stopped) {
-      callback.end(stopped);
-      return;
-    } finally {
-      requests.waitingListeners().decrementAndGet();
     }
-    if (startsNow) {
-      onGap(revision);
-    }
-    if (!callback.hasEnded()) {
-      run(watch(revision));
-    }
+    requests.waitingListeners().decrementAndGet();
   }
 
-  private Watch watch(long afterRevision) {
-    Watch source = requests.backend().watch(keys, afterRevision, this);
-    callback.whenEnded(source::close);
-    return source;
+  private void watch(long afterRevision) {
+    Watch started = requests.backend().watch(keys, afterRevision, this);
+    callback.whenEnded(started::close);
+    source = started;
+    task.request();
   }
 
   @Override
@@ -120,7 +122,7 @@ final class MapSubscription<K, V> implements WatchListener {
       }
       hasRoom = bufferBytes < BUFFER_BYTES_MAX;
     }
-    arrived.raise();
+    task.request();
     return hasRoom;
   }
 
@@ -133,7 +135,7 @@ final class MapSubscription<K, V> implements WatchListener {
     synchronized (this) {
       buffer.add(() -> new MapChange.Gap<>(revision));
     }
-    arrived.raise();
+    task.request();
   }
 
   @Override
@@ -146,27 +148,16 @@ final class MapSubscription<K, V> implements WatchListener {
     callback.end(cause);
   }
 
-  private void run(Watch source) {
-    try (source) {
-      while (!callback.hasEnded()) {
-        List<Supplier<MapChange<K, V>>> batch;
-        boolean isPaused;
-        synchronized (this) {
-          batch = buffer;
-          isPaused = bufferBytes >= BUFFER_BYTES_MAX;
-          buffer = new ArrayList<>();
-          bufferBytes = 0;
-        }
-        if (isPaused) {
-          source.resume();
-        }
-        if (batch.isEmpty()) {
-          arrived.await(Deadline.never(threads));
-        }
-        batch.forEach(this::deliver);
-      }
-    } catch (InterruptedException stopped) {
-      Thread.currentThread().interrupt();
+  private void takeBuffer(Watch watch) {
+    boolean isPaused;
+    synchronized (this) {
+      batch.addAll(buffer);
+      isPaused = bufferBytes >= BUFFER_BYTES_MAX;
+      buffer.clear();
+      bufferBytes = 0;
+    }
+    if (isPaused) {
+      watch.resume();
     }
   }
 
@@ -181,16 +172,26 @@ final class MapSubscription<K, V> implements WatchListener {
     }
   }
 
-  private void deliver(Supplier<MapChange<K, V>> change) {
-    try {
-      callback.invoke(listener -> listener.accept(change.get()));
-    } catch (Throwable thrown) {
-      LOGGER.log(
-          System.Logger.Level.WARNING,
-          "listener threw an exception; continuing with the next change",
-          thrown);
+  private void deliver() {
+    Watch watch = source;
+    if (watch != null) {
+      // The rest of a batch that failed comes first, so that the buffer keeps the watch paused.
+      deliverBatch();
+      takeBuffer(watch);
+      deliverBatch();
     }
-    // Clear any interrupt set by the listener, which would silently stop the subscription.
-    Thread.interrupted();
+  }
+
+  private void deliverBatch() {
+    while (!batch.isEmpty() && !callback.hasEnded()) {
+      MapChange<K, V> change = batch.removeFirst().get();
+      // If the listener throws, it has missed the change. The gap stays until it is accepted.
+      batch.addFirst(() -> new MapChange.Gap<>(change.revision()));
+      callback.invoke(listener -> listener.accept(change));
+      batch.removeFirst();
+      // An interrupt that the listener has left must not reach its next call.
+      Thread.interrupted();
+    }
+    batch.clear();
   }
 }

@@ -86,7 +86,12 @@ public final class TransactionAttempt implements Transaction {
       BooleanSupplier inner = commit;
       commit = () -> delivery.closeBy(inner);
     }
-    boolean isDone = commit.getAsBoolean();
+    boolean isDone;
+    try {
+      isDone = commit.getAsBoolean();
+    } finally {
+      deliveries.forEach(LeasedKey::closeActionsIfEnded);
+    }
     if (!isDone) {
       // Report a lost hold now, because after a long pause there is no time left for a retry to
       // detect it.

@@ -6,8 +6,8 @@ import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.threads.Callback;
 import dev.balsa.internal.threads.CallbackList;
-import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.LeaderCallbacks;
+import dev.balsa.internal.threads.SerialTask;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
@@ -22,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -30,37 +31,46 @@ import org.jspecify.annotations.Nullable;
 public final class ElectionRecipe implements LeaderElection {
   private static final System.Logger LOGGER = AsyncLogger.of(LeaderElection.class);
 
-  /** How long {@link #close} waits for the callbacks. */
-  private static final long CALLBACKS_MILLIS_MAX = 1000;
-
+  /** The pause after a failure of onLeader, or one that an operator must correct. */
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   private final RecipeContext context;
   private final Bytes prefix;
   private final LeaderCallbacks callbacks;
-  private final Signal changed = new Signal();
+  private final Signal changed;
   private final CallbackList<Consumer<Optional<String>>> observers;
   private volatile @Nullable LeasedKey candidacy;
 
   /** The key of the current or the last term. Unlike a candidacy, it has been granted. */
   private volatile @Nullable LeasedKey leadership;
 
+  /** The queue of the candidacy until that has ended, or null. Confined to {@link #advance}. */
+  private @Nullable WaitQueue queue;
+
+  /** The value of this candidate, or null if it does not campaign. */
+  private volatile @Nullable String value;
+
   private volatile boolean hasOnLeaderFailed;
-  private volatile boolean isCampaigning;
+  private volatile boolean isPaused;
   private volatile boolean isClosed;
   private volatile boolean isLeftToExpire;
 
   /** The failure that closed this participant, or null. */
   private volatile @Nullable Exception closeCause;
 
-  /** Whether the callback thread runs. Only a candidate that has led needs one. */
-  private boolean hasCallbackThread;
-
   public ElectionRecipe(RecipeContext context, Bytes prefix) {
     this.context = context;
     this.prefix = prefix;
-    this.callbacks = new LeaderCallbacks("balsa-election", context.threads());
-    this.observers = new CallbackList<>(context.threads());
+    this.callbacks =
+        new LeaderCallbacks(
+            "balsa-election",
+            context.threads(),
+            thrown -> closeAfter(new IllegalStateException("onFollower keeps failing", thrown)));
+    this.observers = new CallbackList<>(context.requests().listeners());
+    Executor workers = context.requests().workers();
+    String name = "the campaign in " + RecipeContext.name(prefix);
+    this.changed =
+        new Signal(new SerialTask(name, context.threads(), workers, this::advance)::request);
   }
 
   @Override
@@ -72,12 +82,12 @@ public final class ElectionRecipe implements LeaderElection {
   public synchronized LeaderElection campaign(String value) {
     Objects.requireNonNull(value, "value");
     context.requests().rejectWriteInTransaction();
-    if (isCampaigning) {
+    if (this.value != null) {
       throw new IllegalStateException("already campaigning in " + this);
     }
     begin();
-    context.threads().callbacks().execute(() -> run(value));
-    isCampaigning = true;
+    this.value = value;
+    changed.raise();
     return this;
   }
 
@@ -102,7 +112,7 @@ public final class ElectionRecipe implements LeaderElection {
 
   /** Ends the subscriptions, unless a campaign will notice the stop and close this participant. */
   void onInstanceStopped() {
-    if (!isCampaigning) {
+    if (value == null) {
       callbacks.stop(null);
     }
   }
@@ -139,8 +149,32 @@ public final class ElectionRecipe implements LeaderElection {
   public synchronized Subscription onLeaderChange(Consumer<Optional<String>> listener) {
     begin();
     Callback<Consumer<Optional<String>>> callback = observers.add(listener);
-    context.threads().callbacks().execute(() -> observe(callback));
+    WaitQueue observed = WaitQueue.open(context, WaitQueue.Kind.EXCLUSIVE, prefix);
+    SerialTask reporter =
+        callback.<Optional<KeyValue>>reporter(
+            "a listener of " + this,
+            () -> leaderIn(observed),
+            (each, leader) -> each.accept(leader.map(pair -> pair.value().utf8())));
+    Signal signal = new Signal(reporter::request);
+    observed.addObserver(signal);
+    observed.load();
+    callback.whenEnded(() -> {
+      observed.removeObserver(signal);
+      observed.close();
+    });
+    reporter.request();
     return callback;
+  }
+
+  /** Returns the key of the leader, or null if the queue has not been read or has failed. */
+  @SuppressWarnings("NullableOptional") // Empty means that there is no leader.
+  private @Nullable Optional<KeyValue> leaderIn(WaitQueue observed) {
+    try {
+      observed.throwIfFailed();
+    } catch (RuntimeException failure) {
+      closeAfter(failure);
+    }
+    return !isClosed && observed.isLoaded() ? Optional.ofNullable(observed.oldest()) : null;
   }
 
   @Override
@@ -162,7 +196,7 @@ public final class ElectionRecipe implements LeaderElection {
   public @Nullable Hold waitUntilLeader(Duration timeout) throws InterruptedException {
     context.rejectInTransaction();
     Retries.throwIfInterrupted();
-    if (!isCampaigning) {
+    if (value == null) {
       throw new IllegalStateException("not campaigning in " + this + "; call campaign() first");
     }
     // isLeader also ends a term whose lease has expired, so the wait does not report that term.
@@ -199,16 +233,22 @@ public final class ElectionRecipe implements LeaderElection {
 
   @Override
   public void close() {
+    leave();
+    callbacks.close();
+    LeasedKey own = candidacy;
+    if (own != null && callbacks.followerNotified().isDone() && !isLeftToExpire) {
+      own.abandon();
+    }
+    observers.awaitFinished();
+  }
+
+  /** Closes this participant without waiting for its callbacks. */
+  private void leave() {
     synchronized (this) {
       isClosed = true;
     }
     observers.end(closeCause);
     callbacks.stop(closeCause);
-    callbacks.close(CALLBACKS_MILLIS_MAX);
-    LeasedKey own = candidacy;
-    if (own != null && callbacks.isFollowerNotified() && !isLeftToExpire) {
-      own.abandon();
-    }
     changed.raise();
     context.elections().remove(this);
   }
@@ -229,123 +269,107 @@ public final class ElectionRecipe implements LeaderElection {
     }
   }
 
-  private void run(String value) {
+  /** Takes the next step of the campaign. It waits for nothing but responses. */
+  private void advance() {
+    WaitQueue current = queue;
+    String proposed = value;
     try {
-      while (!isClosed) {
-        try {
-          runForOneTerm(value);
-          if (hasOnLeaderFailed) {
-            hasOnLeaderFailed = false;
-            pause();
-          }
-        } catch (RequestFailedException failure) {
-          KvError error = Failures.storeError(failure);
-          if (error == KvError.NO_SPACE || error == KvError.AUTH_FAILED) {
-            pause();
-          } else {
-            Retries.pauseOrThrow(failure, context.noDeadline());
-          }
-        }
+      if (current != null) {
+        advance(current, Objects.requireNonNull(candidacy));
+      } else if (proposed != null && !isClosed && !isPaused) {
+        enter(proposed);
+      }
+    } catch (RequestFailedException failure) {
+      KvError error = Failures.storeError(failure);
+      if (error == KvError.NO_SPACE || error == KvError.AUTH_FAILED) {
+        pause(RETRY);
+      } else if (Retries.isPermanent(failure)) {
+        closeAfter(failure);
+      } else {
+        pause(Retries.PAUSE);
       }
     } catch (InterruptedException | RuntimeException failure) {
       closeAfter(failure);
     }
   }
 
-  private void pause() throws InterruptedException {
-    Deadline deadline = context.deadline(RETRY);
-    while (!isClosed && !deadline.hasExpired()) {
-      changed.await(deadline);
+  private void advance(WaitQueue current, LeasedKey own) {
+    if (!own.equals(leadership)) {
+      if (isClosed || !own.isHeld()) {
+        withdraw(current, own);
+      } else if (current.admits(own)) {
+        lead(own);
+      }
+    } else if (!isLeader()) {
+      callbacks.end(own.token());
+      var notified = callbacks.followerNotified();
+      if (!notified.isDone()) {
+        var unused = notified.thenRun(changed::raise);
+      } else if (!isLeftToExpire) {
+        withdraw(current, own);
+      }
     }
+  }
+
+  /** Creates the key of a candidacy, which keeps its queue open until it ends. */
+  private void enter(String proposed) throws InterruptedException {
+    try (WaitQueue opened = WaitQueue.open(context, WaitQueue.Kind.EXCLUSIVE, prefix);
+        KeyCreation creation = new KeyCreation(opened, proposed, KeyCreation.Guard.NONE)) {
+      candidacy = creation.await(context.deadline(Duration.ZERO), changed);
+      queue = opened;
+    }
+    changed.raise();
+  }
+
+  private void withdraw(WaitQueue current, LeasedKey own) {
+    queue = null;
+    own.abandon();
+    current.throwIfFailed();
+    if (hasOnLeaderFailed) {
+      hasOnLeaderFailed = false;
+      pause(RETRY);
+    }
+    changed.raise();
+  }
+
+  private void pause(Duration time) {
+    isPaused = true;
+    context
+        .threads()
+        .schedule(
+            time,
+            () -> {
+              isPaused = false;
+              changed.raise();
+            });
   }
 
   private void closeAfter(Exception failure) {
     if (!isClosed) {
       LOGGER.log(System.Logger.Level.WARNING, "leaving " + this + ": " + failure.getMessage());
       closeCause = failure;
-      close();
-    }
-  }
-
-  private void runForOneTerm(String value) throws InterruptedException {
-    try (WaitQueue queue = WaitQueue.open(context, WaitQueue.Kind.EXCLUSIVE, prefix);
-        KeyCreation creation = new KeyCreation(queue, value, KeyCreation.Guard.NONE)) {
-      LeasedKey own =
-          Objects.requireNonNull(creation.await(context.deadline(Duration.ZERO), changed));
-      candidacy = own;
-      while (!isClosed && own.isHeld() && !queue.admits(own)) {
-        changed.await(context.noDeadline());
-      }
-      if (!isClosed && own.grant()) {
-        lead(own);
-        if (isLeftToExpire) {
-          return;
-        }
-      }
-      own.abandon();
-      queue.throwIfFailed();
-    }
-  }
-
-  private void lead(LeasedKey own) throws InterruptedException {
-    synchronized (this) {
-      if (!hasCallbackThread) {
-        hasCallbackThread = true;
-        callbacks.start();
-      }
-      leadership = own;
-      callbacks.leads(isClosed ? 0 : own.token());
-    }
-    own.whenClosed(() -> endTerm(own.token()));
-    own.whenLost(() -> {
-      endTerm(own.token());
-      // An onLeader that does the leader's work would otherwise continue it, and delay onFollower.
+      leave();
       callbacks.interruptOnLeader();
-    });
-    while (isLeader()) {
-      changed.await(context.noDeadline());
     }
-    callbacks.end(own.token());
-    callbacks.awaitFollowerNotified();
   }
 
-  private void observe(Callback<Consumer<Optional<String>>> callback) {
-    Signal signal = new Signal();
-    callback.whenEnded(signal::raise);
-    WaitQueue queue = WaitQueue.open(context, WaitQueue.Kind.EXCLUSIVE, prefix);
-    try (queue) {
-      queue.addObserver(signal);
-      queue.load();
-      boolean hasReported = false;
-      KeyValue reported = null;
-      while (!callback.hasEnded()) {
-        queue.throwIfFailed();
-        boolean isLoaded = queue.isLoaded();
-        KeyValue leader = queue.oldest();
-        if (isLoaded && !(hasReported && Objects.equals(leader, reported))) {
-          hasReported = true;
-          reported = leader;
-          callback.invoke(listener -> report(listener, leader));
-        } else {
-          signal.await(context.noDeadline());
-        }
+  private void lead(LeasedKey own) {
+    if (own.grant()) {
+      own.whenClosed(() -> {
+        callbacks.endAndAwait(own.token());
+        changed.raise();
+      });
+      synchronized (this) {
+        leadership = own;
+        callbacks.leads(isClosed ? 0 : own.token());
       }
-    } catch (InterruptedException | RuntimeException failure) {
-      closeAfter(failure);
-    } finally {
-      queue.removeObserver(signal);
+      own.whenLost(() -> {
+        endTerm(own.token());
+        // An onLeader that does the leader's work would otherwise continue, and delay onFollower.
+        callbacks.interruptOnLeader();
+      });
     }
-  }
-
-  private void report(Consumer<Optional<String>> listener, @Nullable KeyValue leader) {
-    try {
-      listener.accept(Optional.ofNullable(leader).map(pair -> pair.value().utf8()));
-    } catch (Throwable thrown) {
-      LOGGER.log(
-          System.Logger.Level.WARNING, "a listener of " + this + " threw an exception", thrown);
-    }
-    // Clear any interrupt set by the listener, which would close the election.
-    Thread.interrupted();
+    changed.raise();
   }
 
   @Override

@@ -136,7 +136,7 @@ final class KeyCreation implements AutoCloseable {
       var deletion = context.write(DeleteRangeRequest.of(attempt.key), DeleteRangeResponse.class);
       var unused =
           attempt.response.whenComplete((response, failure) ->
-              Retries.inBackground(context.threads(), attempt.lease::isValid, deletion::await));
+              Retries.inBackground(context.requests(), attempt.lease::isValid, deletion::await));
     }
   }
 }

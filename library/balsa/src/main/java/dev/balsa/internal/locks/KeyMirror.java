@@ -5,7 +5,6 @@ import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.backend.Watch;
 import dev.balsa.internal.backend.WatchListener;
-import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyValue;
@@ -133,24 +132,23 @@ class KeyMirror implements AutoCloseable {
       }
       state = State.LOADING;
     }
-    context.threads().callbacks().execute(this::read);
+    readInBackground();
   }
 
-  private void read() {
-    try {
-      Retries.until(
-          Deadline.never(context.threads()),
-          () -> {
-            if (isLoading()) {
-              reload();
+  private void readInBackground() {
+    Retries.inBackground(
+        context.requests(),
+        this::isLoading,
+        () -> {
+          try {
+            reload();
+          } catch (RuntimeException cause) {
+            if (!Retries.isPermanent(cause)) {
+              throw cause;
             }
-            return true;
-          });
-    } catch (InterruptedException interrupted) {
-      fail(new IllegalStateException("interrupted while reading " + range.key().utf8()));
-    } catch (RuntimeException permanent) {
-      fail(permanent);
-    }
+            fail(cause);
+          }
+        });
   }
 
   private void reload() {
@@ -363,7 +361,7 @@ class KeyMirror implements AutoCloseable {
         state = State.LOADING;
       }
       stop();
-      context.threads().callbacks().execute(KeyMirror.this::read);
+      readInBackground();
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.requests.KeyHandle;
+import dev.balsa.internal.threads.CallbackList;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.internal.threads.Uninterruptibly;
@@ -20,6 +21,10 @@ final class KeyRegistration<V> implements Registration<V> {
   private final RegisteredKey key;
   private final Codec<V> codec;
   private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+
+  /** The loss actions of all its holds, of which the earlier ones may still be running. */
+  private final CallbackList<Runnable> lossActions;
+
   private volatile Bytes value;
   private volatile @Nullable LeasedKey hold;
   private volatile boolean hasStarted;
@@ -28,6 +33,7 @@ final class KeyRegistration<V> implements Registration<V> {
 
   KeyRegistration(RegisteredKey key, Codec<V> codec, Bytes value) {
     this.context = key.map.context;
+    this.lossActions = new CallbackList<>(context.lossActions());
     this.key = key;
     this.codec = codec;
     this.value = value;
@@ -79,6 +85,7 @@ final class KeyRegistration<V> implements Registration<V> {
   }
 
   void setHold(LeasedKey created) {
+    created.lossActions.setParent(lossActions);
     hold = created;
     if (hasEnded) {
       endHold();
@@ -148,6 +155,7 @@ final class KeyRegistration<V> implements Registration<V> {
     NonBlocking.check();
     context.requests().rejectWriteInTransaction();
     CompletableFuture<Boolean> deletion = end(null);
+    lossActions.close();
     Deadline deadline = context.requestDeadline();
     Uninterruptibly.await(() -> context.threads().await(deletion, deadline.remainingNanos()));
   }

@@ -39,7 +39,10 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   private final long token;
   private final Signal changed;
   private final AtomicBoolean isClosed = new AtomicBoolean();
-  private final CallbackList<Runnable> lossActions;
+  final CallbackList<Runnable> lossActions;
+
+  /** The loss actions that have not been given a thread. */
+  private final CallbackList<Runnable> waitingActions;
 
   /** Completes with the reason for the loss. Never completes if the key is closed first. */
   private final CompletableFuture<String> loss = new CompletableFuture<>();
@@ -61,7 +64,8 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
     this.key = key;
     this.token = token;
     this.changed = changed;
-    this.lossActions = new CallbackList<>(context.threads());
+    this.lossActions = new CallbackList<>(context.lossActions());
+    this.waitingActions = new CallbackList<>(lossActions);
   }
 
   /** Starts treating lease expiry or deletion of the key as a loss. */
@@ -130,11 +134,11 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
     if (isHeld()) {
       LOGGER.log(System.Logger.Level.WARNING, "releasing " + this + ": " + reason);
       lose(reason);
-      Retries.inBackground(context.threads(), lease::isValid, deletion()::await);
+      Retries.inBackground(context.requests(), lease::isValid, deletion()::await);
     }
   }
 
-  /** Runs an action that must not block before {@link #close} deletes the key. */
+  /** Runs an action on the thread of {@link #close}, before it deletes the key. */
   final void whenClosed(Runnable action) {
     var unused = closing.thenRun(action);
   }
@@ -188,7 +192,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
 
   @Override
   public final Subscription onLost(Runnable action) {
-    Subscription subscription = lossActions.add(Objects.requireNonNull(action, "action"));
+    Subscription subscription = waitingActions.add(Objects.requireNonNull(action, "action"));
     settleLossActions();
     return subscription;
   }
@@ -196,7 +200,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   /** Starts the waiting actions if the key is lost, and discards them if it was closed first. */
   private void settleLossActions() {
     if (loss.isDone()) {
-      for (Callback<Runnable> action : lossActions.drain()) {
+      for (var action : waitingActions.drain()) {
         context.threads().callbacks().execute(() -> runLossAction(action));
       }
     } else if (isClosed.get()) {
@@ -204,7 +208,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
     }
   }
 
-  private void runLossAction(Callback<Runnable> action) {
+  private void runLossAction(Callback<? extends Runnable> action) {
     try {
       action.invoke(Runnable::run);
     } catch (Throwable thrown) {
@@ -212,6 +216,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
           System.Logger.Level.WARNING,
           "onLost callback of " + this + " threw an exception",
           thrown);
+      action.end(thrown);
     }
     action.end(null);
   }
@@ -249,8 +254,29 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   public void close() {
     // A later failure would leave a key that is neither held nor deleted.
     NonBlocking.check();
-    if (!release()) {
-      throw ended(loss.getNow(DELETED));
+    endBy(() -> {
+      if (!release()) {
+        throw ended(loss.getNow(DELETED));
+      }
+    });
+  }
+
+  /**
+   * Runs a call with which the application ends this hold. If the hold is over afterward, even
+   * because it was lost, its loss actions end too, and a running one is awaited.
+   */
+  final void endBy(Runnable call) {
+    try {
+      call.run();
+    } finally {
+      closeActionsIfEnded();
+    }
+  }
+
+  /** Ends the loss actions and waits for a running one, unless the key is still held. */
+  public final void closeActionsIfEnded() {
+    if (!isHeld()) {
+      lossActions.close();
     }
   }
 
@@ -265,7 +291,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
     try {
       return wasHeld && deletion().awaitUninterruptibly().succeeded();
     } catch (RequestFailedException unanswered) {
-      Retries.inBackground(context.threads(), lease::isValid, deletion()::await);
+      Retries.inBackground(context.requests(), lease::isValid, deletion()::await);
       return true;
     } finally {
       // Must come last, or a closing instance could revoke the lease before the deletion is
@@ -284,7 +310,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
               .send()
               .whenComplete((response, failure) -> {
                 if (failure != null) {
-                  Retries.inBackground(context.threads(), lease::isValid, deletion()::await);
+                  Retries.inBackground(context.requests(), lease::isValid, deletion()::await);
                 }
               });
       lease.removeHolder(this);
@@ -305,7 +331,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
         onDeleted();
       }
     } catch (RequestFailedException unanswered) {
-      Retries.inBackground(context.threads(), this::isHeld, put::await);
+      Retries.inBackground(context.requests(), this::isHeld, put::await);
     }
     requireHeld();
   }

@@ -79,7 +79,8 @@ public record QueueConsumer(RecipeContext context, QueueKeys keys) {
     } catch (UnknownOutcomeException unknown) {
       var unused =
           response.whenComplete((result, failure) ->
-              Retries.inBackground(context.threads(), lease::isValid, () -> unmark(take.holder())));
+              Retries.inBackground(
+                  context.requests(), lease::isValid, () -> unmark(take.holder())));
       throw unknown;
     }
     if (element == null) {

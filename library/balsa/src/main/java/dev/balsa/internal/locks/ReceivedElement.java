@@ -80,10 +80,12 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
 
   @Override
   public void done() {
-    requireHeld();
-    if (!closeBy(() -> remove(context.requests()))) {
-      throw rejected();
-    }
+    endBy(() -> {
+      requireHeld();
+      if (!closeBy(() -> remove(context.requests()))) {
+        throw rejected();
+      }
+    });
   }
 
   @Override
@@ -92,12 +94,14 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
       ExpiryLeases.checked(delay);
     }
     context.requests().rejectWriteInTransaction();
-    requireHeld();
-    if (!delay.isPositive()) {
-      super.close();
-    } else if (!delay(delay)) {
-      throw rejected();
-    }
+    endBy(() -> {
+      requireHeld();
+      if (!delay.isPositive()) {
+        super.close();
+      } else if (!delay(delay)) {
+        throw rejected();
+      }
+    });
   }
 
   @Override
@@ -138,10 +142,12 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
    * @throws LockLostException if the delivery is no longer held
    */
   public void doneIn(TransactionRequests transaction) {
-    requireIn(transaction);
-    if (!remove(transaction)) {
-      throw rejected();
-    }
+    endBy(() -> {
+      requireIn(transaction);
+      if (!remove(transaction)) {
+        throw rejected();
+      }
+    });
   }
 
   private LockLostException rejected() {

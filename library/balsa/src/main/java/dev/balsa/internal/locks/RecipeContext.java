@@ -6,6 +6,7 @@ import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.requests.PendingResult;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.CallbackList;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.Uninterruptibly;
 import dev.balsa.kv.requests.Compare;
@@ -44,8 +45,7 @@ public final class RecipeContext {
   private final Map<Bytes, IdleConsumers> idleConsumers = new ConcurrentHashMap<>();
   private final AtomicLong delayedElements = new AtomicLong();
   private final Set<ElectionRecipe> elections = Collections.synchronizedSet(new LinkedHashSet<>());
-  private final Set<StateFollower<?, ?>> followers =
-      Collections.synchronizedSet(new LinkedHashSet<>());
+  private final CallbackList<Runnable> lossActions;
   private final Map<Record, KeyMirror> mirrors = new LinkedHashMap<>();
   private final IdentityHashMap<KeyMirror, Record> mirrorIds = new IdentityHashMap<>();
 
@@ -59,6 +59,7 @@ public final class RecipeContext {
     this.lease = lease;
     this.threadHolds = lease.threadHolds();
     this.address = address;
+    this.lossActions = new CallbackList<>(requests.threads());
     var unused = requests.backend().stopped().thenRun(this::stop);
   }
 
@@ -120,8 +121,9 @@ public final class RecipeContext {
     return elections;
   }
 
-  Set<StateFollower<?, ?>> followers() {
-    return followers;
+  /** Returns the loss actions of all holds. */
+  CallbackList<Runnable> lossActions() {
+    return lossActions;
   }
 
   /** Creates a write of a recipe's protocol, which is allowed even in a transaction body. */
@@ -217,12 +219,12 @@ public final class RecipeContext {
   /** Closes all elections, then waits for the remaining holds; see {@link SharedLease#close}. */
   public void close() {
     List.copyOf(elections).forEach(ElectionRecipe::closeWithInstance);
-    List<StateFollower<?, ?>> closed = List.copyOf(followers);
-    closed.forEach(StateFollower::end);
-    Deadline deadline = Deadline.after(threads(), StateFollower.CLOSE_WAIT);
-    closed.forEach(follower -> follower.awaitListener(deadline));
+    requests.listeners().close();
     closeRegistrations();
     lease.close();
     stop();
+    // The remaining holds have just been lost, which their holders must learn.
+    lossActions.awaitFinished();
+    lossActions.end(null);
   }
 }

@@ -3,18 +3,20 @@ package dev.balsa.internal.locks;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.backend.Failures;
-import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.kv.requests.KvError;
+import dev.balsa.log.AsyncLogger;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Retries requests while the cluster is unavailable. */
 public final class Retries {
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-  private static final long OPERATOR_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final System.Logger LOGGER = AsyncLogger.of(Retries.class);
+  static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration OPERATOR_PAUSE = Duration.ofSeconds(1);
 
   private Retries() {}
 
@@ -47,7 +49,7 @@ public final class Retries {
     }
     deadline
         .threads()
-        .await(new CompletableFuture<>(), Math.min(PAUSE_NANOS, deadline.remainingNanos()));
+        .await(new CompletableFuture<>(), Math.min(PAUSE.toNanos(), deadline.remainingNanos()));
   }
 
   /** Throws if the interrupt status is set, as it is after an interrupted request. */
@@ -58,7 +60,7 @@ public final class Retries {
   }
 
   /** Returns whether repeating a request is pointless until something else has changed. */
-  static boolean isPermanent(RuntimeException failure) {
+  public static boolean isPermanent(RuntimeException failure) {
     if (!(failure instanceof RejectedException rejected)) {
       return !(failure instanceof RequestFailedException);
     }
@@ -77,40 +79,36 @@ public final class Retries {
   }
 
   /**
-   * Retries requests on a dedicated thread until they succeed, are no longer needed, or the
-   * instance stops. No caller could report a lack of permission or space, so they wait for an
-   * operator to correct it.
+   * Repeats an attempt on a worker until it returns, is no longer needed, or the instance stops. No
+   * caller could report a lasting failure, such as a lack of permission or space, so that is logged
+   * once, and the attempts continue until an operator corrects it.
    */
-  static void inBackground(
-      ApplicationThreads threads, BooleanSupplier isNeeded, Runnable requests) {
-    threads
-        .callbacks()
-        .execute(() -> {
-          try {
-            while (isNeeded.getAsBoolean() && !attempt(threads, requests)) {
-              throwIfInterrupted();
-            }
-          } catch (InterruptedException | RequestFailedException stopped) {
-            // The lease of a stopped instance expires, which deletes its keys.
-          }
-        });
+  public static void inBackground(Requests requests, BooleanSupplier isNeeded, Runnable attempt) {
+    repeat(requests, isNeeded, attempt, false);
   }
 
-  /** Returns false after a pause if the requests should be repeated. */
-  private static boolean attempt(ApplicationThreads threads, Runnable requests)
-      throws InterruptedException {
-    try {
-      requests.run();
-      return true;
-    } catch (RequestFailedException failure) {
-      if (failure instanceof RejectedException rejected
-          && (rejected.reason() == RejectedException.Reason.PERMISSION_DENIED
-              || rejected.reason() == RejectedException.Reason.NO_SPACE)) {
-        threads.await(new CompletableFuture<>(), OPERATOR_PAUSE_NANOS);
-      } else {
-        pauseOrThrow(failure, Deadline.never(threads));
-      }
-      return false;
-    }
+  private static void repeat(
+      Requests requests, BooleanSupplier isNeeded, Runnable attempt, boolean hasWarned) {
+    Runnable task =
+        () -> {
+          try {
+            if (isNeeded.getAsBoolean()) {
+              attempt.run();
+            }
+          } catch (RuntimeException failure) {
+            if (Failures.isClosed(failure)) {
+              return; // The lease of a stopped instance expires, which deletes its keys.
+            }
+            boolean isLasting = isPermanent(failure) || needsOperator(failure);
+            if (isLasting && !hasWarned) {
+              LOGGER.log(
+                  System.Logger.Level.WARNING,
+                  "retrying a request in the background: " + failure.getMessage());
+            }
+            Runnable next = () -> repeat(requests, isNeeded, attempt, hasWarned || isLasting);
+            requests.threads().schedule(isLasting ? OPERATOR_PAUSE : PAUSE, next);
+          }
+        };
+    requests.workers().execute(task);
   }
 }

@@ -149,7 +149,7 @@ public final class SharedLease {
 
   private void revokeInBackground(long id) {
     Retries.inBackground(
-        threads,
+        requests,
         () -> !isStopped,
         () -> {
           try {
@@ -235,7 +235,7 @@ public final class SharedLease {
         requests.writeIdempotent(
             DeleteRangeRequest.of(key(prefix, lease.id())), DeleteRangeResponse.class);
     Retries.inBackground(
-        threads,
+        requests,
         lease::isValid,
         () -> {
           deletion.await();

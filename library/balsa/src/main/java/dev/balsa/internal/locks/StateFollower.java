@@ -4,21 +4,18 @@ import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Callback;
-import dev.balsa.internal.threads.Deadline;
-import dev.balsa.internal.threads.Signal;
-import dev.balsa.internal.threads.Uninterruptibly;
+import dev.balsa.internal.threads.SerialTask;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.Subscription;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -30,14 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param <E> the type of a decoded pair
  * @param <S> the type of the state
  */
-public final class StateFollower<E, S> implements Subscription {
+public final class StateFollower<E, S> {
   private static final System.Logger LOGGER = AsyncLogger.of(Subscription.class);
-
-  /** How long closing waits for a running listener. */
-  static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
-
-  private static final long RETRY_MILLIS_MIN = 100;
-  private static final long RETRY_MILLIS_MAX = 10_000;
 
   /** Builds a state from decoded pairs. It must not keep the collection. */
   @FunctionalInterface
@@ -55,15 +46,13 @@ public final class StateFollower<E, S> implements Subscription {
   private final Function<KeyValue, E> decoder;
   private final States<E, S> states;
   private final Callback<Consumer<S>> callback;
-  private final Signal changed = new Signal();
+  private final SerialTask task;
 
-  /** Confined to the one task that runs at a time. */
+  /** Confined to the task. */
   private final NavigableMap<Bytes, @Nullable E> elements = new TreeMap<>();
 
-  /** Completes when the latest task has ended. */
-  private volatile CompletableFuture<Boolean> idle = CompletableFuture.completedFuture(true);
-
-  private volatile @Nullable Thread listenerThread;
+  /** Whether the last call of the listener threw. Confined to the task. */
+  private boolean hasFailed;
 
   private StateFollower(
       RecipeContext context,
@@ -75,7 +64,10 @@ public final class StateFollower<E, S> implements Subscription {
     this.changes = new Changes(context, range);
     this.decoder = decoder;
     this.states = states;
-    this.callback = new Callback<>(context.threads(), listener);
+    this.callback = context.requests().listeners().add(listener);
+    ApplicationThreads threads = context.threads();
+    this.task =
+        new SerialTask("the listener of " + this, threads, threads.completions(), this::deliver);
   }
 
   /** Starts following a range, without waiting for the cluster. */
@@ -90,57 +82,23 @@ public final class StateFollower<E, S> implements Subscription {
     }
     context.lease().requireOpen();
     var follower = new StateFollower<>(context, range, decoder, states, listener);
-    context.followers().add(follower);
-    follower.callback.whenEnded(() -> {
-      context.followers().remove(follower);
-      follower.changes.close();
-      follower.changed.raise();
-    });
+    follower.callback.whenEnded(follower.changes::close);
     // A mirror of its own starts with a read, so it has every write that was acknowledged so far.
     follower.changes.load();
-    return follower;
-  }
-
-  private void run() {
-    long retryMillis = 0;
-    while (changes.proceed(retryMillis > 0)) {
-      try {
-        deliver();
-        retryMillis = 0;
-      } catch (Throwable thrown) {
-        retryMillis = Math.clamp(2 * retryMillis, RETRY_MILLIS_MIN, RETRY_MILLIS_MAX);
-        LOGGER.log(
-            System.Logger.Level.WARNING,
-            "the listener of " + this + " threw an exception; calling it again",
-            thrown);
-        pause(Deadline.after(context.threads(), Duration.ofMillis(retryMillis)));
-      }
-    }
-  }
-
-  private void pause(Deadline deadline) {
-    while (!deadline.hasExpired() && !callback.hasEnded() && !changes.hasNews()) {
-      try {
-        changed.await(deadline);
-      } catch (InterruptedException meantForListener) {
-        return;
-      }
-    }
+    return follower.callback;
   }
 
   private void deliver() {
-    listenerThread = Thread.currentThread();
-    try {
-      changes.take(elements::clear).forEach(this::apply);
-      S state = states.of(elements.values());
-      if (state != null) {
-        callback.invoke(listener -> listener.accept(state));
-      }
-    } finally {
-      listenerThread = null;
-      // An interrupt that the listener has left must not reach its next call.
-      Thread.interrupted();
+    if (callback.hasEnded() || !changes.isDue(hasFailed)) {
+      return;
     }
+    hasFailed = true;
+    changes.take(elements::clear).forEach(this::apply);
+    S state = states.of(elements.values());
+    if (state != null) {
+      callback.invoke(listener -> listener.accept(state));
+    }
+    hasFailed = false;
   }
 
   private void apply(Bytes key, @Nullable KeyValue pair) {
@@ -159,29 +117,6 @@ public final class StateFollower<E, S> implements Subscription {
     }
     // The key is copied, because it shares its array with the value.
     elements.put(pair.copyOfKey(), element);
-  }
-
-  @Override
-  public CompletableFuture<@Nullable Void> terminated() {
-    return callback.terminated();
-  }
-
-  /** Prevents further calls of the listener. Never blocks. */
-  void end() {
-    callback.end(null);
-  }
-
-  /** Waits until a running listener returns, unless it is the caller. */
-  void awaitListener(Deadline deadline) {
-    if (!Thread.currentThread().equals(listenerThread)) {
-      Uninterruptibly.await(() -> context.threads().await(idle, deadline.remainingNanos()));
-    }
-  }
-
-  @Override
-  public void close() {
-    end();
-    awaitListener(Deadline.after(context.threads(), CLOSE_WAIT));
   }
 
   @Override
@@ -221,20 +156,18 @@ public final class StateFollower<E, S> implements Subscription {
 
     @Override
     void onRevision() {
-      changed.raise();
       if (!isTooLarge && sizeBytes() > Backend.READ_BYTES_MAX) {
         isTooLarge = true;
         String message =
             "%s exceeds %d MiB, which is too large to follow; use listen()"
                 .formatted(StateFollower.this, Backend.READ_BYTES_MAX >> 20);
         context
-            .threads()
-            .completions()
+            .requests()
+            .workers()
             .execute(
                 () -> fail(new RejectedException(RejectedException.Reason.TOO_LARGE, message)));
-      } else if (idle.isDone()) {
-        idle = new CompletableFuture<>();
-        context.threads().completions().execute(StateFollower.this::run);
+      } else {
+        task.request();
       }
     }
 
@@ -249,17 +182,9 @@ public final class StateFollower<E, S> implements Subscription {
       callback.end(cause);
     }
 
-    synchronized boolean hasNews() {
-      return isReset || !unseen.isEmpty();
-    }
-
-    /** Returns whether the task has another state to deliver. If not, it has to end. */
-    synchronized boolean proceed(boolean isRetry) {
-      boolean proceeds = !callback.hasEnded() && !isTooLarge && (isRetry || hasNews());
-      if (!proceeds) {
-        idle.complete(true);
-      }
-      return proceeds;
+    /** Returns whether there is a state to deliver. */
+    synchronized boolean isDue(boolean isRetry) {
+      return !isTooLarge && (isRetry || isReset || !unseen.isEmpty());
     }
 
     /** Returns the changes since the last call. If they are all pairs, it first runs the action. */

@@ -87,6 +87,7 @@ final class ThreadHolds {
       if (markReported(owner(prefix))) {
         found.hold.requireHeld();
       }
+      found.hold.closeActionsIfEnded();
       remove(owner(prefix));
     }
   }

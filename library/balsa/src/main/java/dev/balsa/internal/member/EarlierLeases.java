@@ -34,9 +34,9 @@ final class EarlierLeases {
       return;
     }
     ApplicationThreads threads = member.threads();
-    threads
-        .callbacks()
-        .execute(() -> {
+    threads.start(
+        "balsa-earlier-leases",
+        () -> {
           try {
             while (!current.isStopped() && isReplaying(member.node().status(), lastIndex)) {
               threads.await(new CompletableFuture<>(), REPLAY_POLL_NANOS);

@@ -41,6 +41,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -49,7 +50,6 @@ import org.jspecify.annotations.Nullable;
 
 /** An embedded member, with access to its components for the server and the test kit. */
 public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
-  private static final long CALLBACKS_CLOSE_MILLIS = 1000;
   private static final long READY_POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long DURABLE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -145,7 +145,6 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
 
   private EmbeddedMember begin() {
     watch();
-    leadership.start();
     DutyProposer.start(member, cluster.memberSettings());
     EarlierLeases.revoke(
         member, key(KeyLayout.leases(member.identity().memberId())), recipes.lease());
@@ -172,6 +171,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
    */
   private void watch() {
     CompletableFuture<@Nullable Void> fenced = member.fenced();
+    Executor ownThread = task -> member.threads().start("balsa-termination", task);
     var unused =
         CompletableFuture.allOf(
             fenced.whenCompleteAsync(
@@ -179,7 +179,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
                   member.threads().start("balsa-retirement", this::close);
                   terminated.completeExceptionally(rejected);
                 },
-                member.threads().callbacks()),
+                ownThread),
             member
                 .node()
                 .terminated()
@@ -204,7 +204,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
                         terminated.completeExceptionally(explainStop(failure));
                       }
                     },
-                    member.threads().callbacks()));
+                    ownThread));
   }
 
   /** Reports an old build in the same way, whether it is detected at startup or later. */
@@ -436,10 +436,11 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
 
   @Override
   public void close() {
-    leadership.close(CALLBACKS_CLOSE_MILLIS);
+    leadership.close();
     recipes.close();
     requests.awaitAsyncWrites();
     backend.close();
     member.close();
+    observers.stop();
   }
 }

@@ -23,7 +23,8 @@ public final class Leadership implements NodeObserver {
   private volatile long leadingTerm;
 
   public Leadership(long member, ApplicationThreads threads) {
-    this.callbacks = new LeaderCallbacks("balsa-callbacks-" + member, threads);
+    // A member cannot withdraw from Raft's elections, so a failure of a callback is only logged.
+    this.callbacks = new LeaderCallbacks("balsa-callbacks-" + member, threads, logged -> {});
   }
 
   public LeaderCallbacks callbacks() {

@@ -65,9 +65,9 @@ public final class RequestObservers implements NodeObserver {
     return observers.add(Objects.requireNonNull(observer, "observer"));
   }
 
-  /** Removes all observers, because the member or client has stopped. */
+  /** Removes all observers, because the member or client has stopped, and waits for their calls. */
   public void stop() {
-    observers.end(null);
+    observers.close();
   }
 
   /** Starts an observed read. */

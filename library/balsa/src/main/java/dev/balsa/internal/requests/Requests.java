@@ -9,6 +9,8 @@ import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.backend.Subjects;
 import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.CallbackList;
+import dev.balsa.internal.threads.Workers;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -37,6 +40,8 @@ public final class Requests implements StoreRequests {
   private final long timeoutNanos;
   private final ContentionBackoff turns;
   private final ExpiryLeases expiryLeases;
+  private final Executor workers;
+  private final CallbackList<Object> listeners;
   private final RangeCopies copies = new RangeCopies(this);
 
   /** The threads that are running the body of a transaction. */
@@ -49,12 +54,24 @@ public final class Requests implements StoreRequests {
     this.backend = backend;
     this.threads = backend.threads();
     this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(backend.requestTimeoutMillis());
+    this.workers = new Workers(threads);
+    this.listeners = new CallbackList<>(threads);
     this.turns = new ContentionBackoff(backend);
     this.expiryLeases = new ExpiryLeases(this);
   }
 
   public Backend backend() {
     return backend;
+  }
+
+  /** Returns the {@link Workers} of this instance. */
+  public Executor workers() {
+    return workers;
+  }
+
+  /** Returns the listeners that end when this instance begins to close. */
+  public CallbackList<Object> listeners() {
+    return listeners;
   }
 
   /** Returns the number of listeners that were added during an outage and have not started. */

@@ -2,6 +2,7 @@ package dev.balsa.internal.threads;
 
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.sessions.SessionTicker;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -41,7 +42,10 @@ public interface ApplicationThreads extends NanoClock {
   /** Returns a positive random number, for an ID such as that of a lease. */
   long randomId();
 
-  /** Returns an executor that runs each task on a dedicated thread, so tasks may block. */
+  /**
+   * Returns an executor that runs each task on a dedicated thread, so tasks may block. It is only
+   * for the application's code, which can starve it; Balsa's own work uses {@link Workers}.
+   */
   Executor callbacks();
 
   /** Returns the executor that completes the application's futures. It may reuse threads. */
@@ -67,8 +71,11 @@ public interface ApplicationThreads extends NanoClock {
     return !thread.isAlive();
   }
 
-  /** Starts a daemon thread that may block. */
+  /** Starts a daemon thread that may block, and that the application's threads cannot starve. */
   Thread start(String name, Runnable task);
+
+  /** Runs a task that must not block after a delay. */
+  void schedule(Duration delay, Runnable task);
 
   /** Returns a new future that the application can safely block on. */
   <T extends @Nullable Object> ApplicationFuture<T> future();

@@ -2,21 +2,36 @@ package dev.balsa.internal.threads;
 
 import dev.balsa.exception.RejectedException;
 import dev.balsa.recipes.Subscription;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A listener, action or observer of the application, and the subscription that removes it. This
- * object has the only reference to the listener, so every call goes through {@link #invoke}.
- * Thread-safe.
+ * object has the only reference to the listener, so every call goes through {@link #invoke}. No
+ * call starts after it has ended, and closing waits for the running ones. Thread-safe.
  *
  * @param <L> the type of the listener
  */
 public final class Callback<L> implements Subscription {
+  /** How long closing waits for running callbacks. */
+  static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
+
   private final ApplicationThreads threads;
   private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+
+  /** Completes when this callback has ended and its last call has returned. */
+  final CompletableFuture<Boolean> finished = new CompletableFuture<>();
+
+  /** The threads that are in a call. Guarded by this. */
+  private final List<Thread> callers = new ArrayList<>();
 
   /** Null once ended, so that a subscription that the application keeps does not retain it. */
   private volatile @Nullable L listener;
@@ -28,10 +43,42 @@ public final class Callback<L> implements Subscription {
 
   /** Passes the listener to the call on this thread, unless this callback has ended. */
   public void invoke(Consumer<L> call) {
-    L current = listener;
-    if (current != null) {
-      call.accept(current);
+    L current;
+    synchronized (this) {
+      current = listener;
+      if (current == null) {
+        return;
+      }
+      callers.add(Thread.currentThread());
     }
+    try {
+      call.accept(current);
+    } finally {
+      synchronized (this) {
+        callers.remove(Thread.currentThread());
+      }
+      finishIfIdle();
+    }
+  }
+
+  /**
+   * Returns a task that passes the current state to the listener, unless the last call succeeded
+   * with an equal one.
+   *
+   * @param state returns the current state, or null while it is unknown
+   */
+  public <S> SerialTask reporter(String name, Supplier<@Nullable S> state, BiConsumer<L, S> call) {
+    AtomicReference<@Nullable S> reported = new AtomicReference<>();
+    Runnable step =
+        () -> {
+          S current = hasEnded() ? null : state.get();
+          if (current != null && !current.equals(reported.get())) {
+            reported.set(null);
+            invoke(each -> call.accept(each, current));
+            reported.set(current);
+          }
+        };
+    return new SerialTask(name, threads, threads.completions(), step);
   }
 
   public boolean hasEnded() {
@@ -48,7 +95,7 @@ public final class Callback<L> implements Subscription {
    *
    * @param cause the failure of the source, or null; the closing of the instance is not a failure
    */
-  public void end(@Nullable Exception cause) {
+  public void end(@Nullable Throwable cause) {
     listener = null;
     if (cause == null
         || (cause instanceof RejectedException rejected
@@ -56,6 +103,33 @@ public final class Callback<L> implements Subscription {
       ended.complete(null);
     } else {
       ended.completeExceptionally(cause);
+    }
+    finishIfIdle();
+  }
+
+  private void finishIfIdle() {
+    synchronized (this) {
+      if (listener != null || !callers.isEmpty()) {
+        return;
+      }
+    }
+    finished.complete(true);
+  }
+
+  /** Waits until this callback has finished, unless it is the caller. */
+  void awaitFinished(Deadline deadline) {
+    synchronized (this) {
+      if (callers.contains(Thread.currentThread())) {
+        return;
+      }
+    }
+    await(finished, deadline);
+  }
+
+  /** Waits for callbacks to return, unless the calling thread must not block. */
+  static void await(CompletableFuture<?> returned, Deadline deadline) {
+    if (!returned.isDone() && !deadline.hasExpired() && !NonBlocking.isActive()) {
+      Uninterruptibly.await(() -> deadline.threads().await(returned, deadline.remainingNanos()));
     }
   }
 
@@ -67,5 +141,6 @@ public final class Callback<L> implements Subscription {
   @Override
   public void close() {
     end(null);
+    awaitFinished(Deadline.after(threads, CLOSE_WAIT));
   }
 }

@@ -3,10 +3,12 @@ package dev.balsa.internal.threads;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.Subscription;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,14 +18,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderCallbacks {
   /*
-   * Other threads only update the term and signal the change. A single thread invokes the callbacks
+   * Other threads only update the term and signal the change. A serial task invokes the callbacks
    * in order: onLeader, then onFollower for each term, and never onLeader for a term that is
-   * already over. A slow callback delays later callbacks, but never the node.
+   * already over. A slow callback delays later callbacks, but never the node. The next leader waits
+   * for the task, so it runs on a thread of its own, which the application cannot starve.
    */
 
   private static final System.Logger LOGGER = AsyncLogger.of(LeaderCallbacks.class);
 
-  /** An onLeader callback and the last term passed to it. Confined to the callback thread. */
+  /** The pauses between the calls of an onFollower that throws. They fit into a close's wait. */
+  private static final List<Duration> FOLLOWER_PAUSES =
+      List.of(Duration.ofMillis(100), Duration.ofMillis(200), Duration.ofMillis(400));
+
+  /** An onLeader callback and the last term passed to it. Confined to the task. */
   private static final class LeaderListener {
     private final LongConsumer listener;
     private long notifiedTerm;
@@ -33,13 +40,19 @@ public final class LeaderCallbacks {
     }
   }
 
-  private final String threadName;
   private final ApplicationThreads threads;
   private final ReentrantLock lock = new ReentrantLock();
   private final CallbackList<LeaderListener> leaderListeners;
   private final CallbackList<LongConsumer> followerListeners;
   private final CompletableFuture<Object> ended = new CompletableFuture<>();
+  private final SerialTask dispatcher;
+  private final Consumer<Throwable> onFollowerFailed;
+
+  /** The thread that is invoking callbacks, or null. */
   private volatile @Nullable Thread thread;
+
+  /** Completes when the latest onLeader callbacks have returned. Guarded by the lock. */
+  private CompletableFuture<Object> onLeaderReturned = CompletableFuture.completedFuture(true);
 
   /** Completes on the next change. Guarded by the lock. */
   private CompletableFuture<Object> changed = new CompletableFuture<>();
@@ -50,11 +63,11 @@ public final class LeaderCallbacks {
   /** The term in which the application is the leader, or 0. Guarded by the lock. */
   private volatile long readyTerm;
 
-  /** The term last announced to the application, or 0. Confined to the callback thread. */
+  /** The term last announced to the application, or 0. Confined to the task. */
   private long announcedTerm;
 
-  private boolean hasChange;
-  private boolean closed;
+  private volatile boolean hasLed;
+  private volatile boolean closed;
 
   /** The failure that the subscriptions report, or null. */
   private volatile @Nullable Exception stopCause;
@@ -62,15 +75,19 @@ public final class LeaderCallbacks {
   /** The term whose onLeader callbacks are running, or 0. Guarded by the lock. */
   private long onLeaderTerm;
 
-  public LeaderCallbacks(String threadName, ApplicationThreads threads) {
-    this.threadName = threadName;
+  /**
+   * Creates the callbacks of an application that does not lead yet.
+   *
+   * @param onFollowerFailed receives the last exception of an onFollower whose attempts all failed
+   */
+  public LeaderCallbacks(
+      String threadName, ApplicationThreads threads, Consumer<Throwable> onFollowerFailed) {
+    this.onFollowerFailed = onFollowerFailed;
     this.threads = threads;
     this.leaderListeners = new CallbackList<>(threads);
     this.followerListeners = new CallbackList<>(threads);
-  }
-
-  public void start() {
-    thread = threads.start(threadName, this::run);
+    this.dispatcher =
+        new SerialTask(threadName, threads, task -> threads.start(threadName, task), this::run);
   }
 
   /**
@@ -80,8 +97,15 @@ public final class LeaderCallbacks {
   public void leads(long term) {
     lock.lock();
     try {
+      long before = readyTerm;
       readyTerm = closed ? 0 : term;
-      signalChange();
+      hasLed |= readyTerm != 0;
+      if (readyTerm != before) {
+        dispatcher.request();
+      }
+      CompletableFuture<Object> awaited = changed;
+      changed = new CompletableFuture<>();
+      awaited.complete(this);
     } finally {
       lock.unlock();
     }
@@ -99,14 +123,9 @@ public final class LeaderCallbacks {
     }
   }
 
-  /** Waits until onFollower has returned for the last announced term. */
-  public void awaitFollowerNotified() throws InterruptedException {
-    threads.await(followerNotified, Long.MAX_VALUE);
-  }
-
-  /** Returns whether {@link #awaitFollowerNotified} would return immediately. */
-  public boolean isFollowerNotified() {
-    return followerNotified.isDone();
+  /** Returns a future that completes when onFollower has returned for the last announced term. */
+  public CompletableFuture<?> followerNotified() {
+    return followerNotified;
   }
 
   public boolean hasFollowerListener() {
@@ -115,13 +134,6 @@ public final class LeaderCallbacks {
 
   public boolean isCallbackThread() {
     return Thread.currentThread().equals(thread);
-  }
-
-  private void signalChange() {
-    hasChange = true;
-    CompletableFuture<Object> before = changed;
-    changed = new CompletableFuture<>();
-    before.complete(this);
   }
 
   /**
@@ -136,11 +148,8 @@ public final class LeaderCallbacks {
   public Subscription onLeader(LongConsumer listener) {
     Objects.requireNonNull(listener, "listener");
     Subscription subscription = leaderListeners.add(new LeaderListener(listener));
-    lock.lock();
-    try {
-      signalChange();
-    } finally {
-      lock.unlock();
+    if (readyTerm != 0) {
+      dispatcher.request();
     }
     return subscription;
   }
@@ -188,7 +197,9 @@ public final class LeaderCallbacks {
     } finally {
       lock.unlock();
     }
-    if (thread == null) {
+    if (hasLed && !ended.isDone()) {
+      dispatcher.request();
+    } else {
       endSubscriptions();
     }
   }
@@ -196,35 +207,54 @@ public final class LeaderCallbacks {
   private void endSubscriptions() {
     leaderListeners.end(stopCause);
     followerListeners.end(stopCause);
+    ended.complete(this);
   }
 
-  /** Calls {@link #stop}, and waits up to the given time for the callbacks to return. */
-  public void close(long waitMillis) {
+  /**
+   * Calls {@link #stop}, and waits a bounded time for the callbacks, unless one is the caller. If
+   * onLeader is then still running, interrupts it and waits once more.
+   */
+  public void close() {
     stop(null);
-    Thread callbacks = thread;
-    if (callbacks == null || callbacks.equals(Thread.currentThread())) {
-      return;
-    }
-    try {
-      if (!threads.await(ended, TimeUnit.MILLISECONDS.toNanos(waitMillis))) {
-        interruptOnLeader();
+    if (!isCallbackThread()) {
+      Callback.await(ended, Deadline.after(threads, Callback.CLOSE_WAIT));
+      if (interruptOnLeader()) {
+        Callback.await(ended, Deadline.after(threads, Callback.CLOSE_WAIT));
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      interruptOnLeader();
     }
+  }
+
+  /** Ends a term, and interrupts and awaits its onLeader callback, unless that is the caller. */
+  public void endAndAwait(long term) {
+    CompletableFuture<Object> returned;
+    lock.lock();
+    try {
+      end(term);
+      if (onLeaderTerm != term || isCallbackThread()) {
+        return;
+      }
+      interruptOnLeader();
+      returned = onLeaderReturned;
+    } finally {
+      lock.unlock();
+    }
+    Callback.await(returned, Deadline.after(threads, Callback.CLOSE_WAIT));
   }
 
   /**
    * Interrupts an onLeader callback whose term is over. It never interrupts onFollower, which would
    * then return before the leader's work has stopped.
+   *
+   * @return whether there was such a callback
    */
-  public void interruptOnLeader() {
+  public boolean interruptOnLeader() {
     lock.lock();
     try {
-      if (onLeaderTerm != 0 && onLeaderTerm != readyTerm) {
+      boolean isOver = onLeaderTerm != 0 && onLeaderTerm != readyTerm;
+      if (isOver) {
         threads.interrupt(Objects.requireNonNull(thread));
       }
+      return isOver;
     } finally {
       lock.unlock();
     }
@@ -234,6 +264,8 @@ public final class LeaderCallbacks {
     lock.lock();
     try {
       onLeaderTerm = term;
+      onLeaderReturned.complete(this);
+      onLeaderReturned = new CompletableFuture<>();
       Thread.interrupted(); // Clears an interrupt that was meant for onLeader.
     } finally {
       lock.unlock();
@@ -241,67 +273,61 @@ public final class LeaderCallbacks {
   }
 
   private void run() {
+    boolean isLast = closed;
+    thread = Thread.currentThread();
     try {
-      dispatchLoop();
+      announce(isLast ? 0 : readyTerm);
     } finally {
+      thread = null;
+    }
+    if (isLast) {
       endSubscriptions();
-      ended.complete(this);
     }
   }
 
-  private void dispatchLoop() {
-    while (awaitChange()) {
-      long ready = readyTerm;
-      if (announcedTerm != 0 && announcedTerm != ready) {
-        long over = announcedTerm;
-        announcedTerm = 0;
-        for (Callback<LongConsumer> callback : followerListeners.all()) {
-          callback.invoke(listener -> invoke(listener, over));
-        }
-        followerNotified.complete(this);
+  private void announce(long ready) {
+    if (announcedTerm != 0 && announcedTerm != ready) {
+      long over = announcedTerm;
+      announcedTerm = 0;
+      for (var callback : followerListeners.all()) {
+        notifyFollower(callback, over);
       }
-      if (ready != 0) {
-        if (announcedTerm == 0) {
-          followerNotified = new CompletableFuture<>();
+      followerNotified.complete(this);
+    }
+    if (ready != 0) {
+      if (announcedTerm == 0) {
+        followerNotified = new CompletableFuture<>();
+      }
+      announcedTerm = ready;
+      setOnLeaderTerm(ready);
+      for (var callback : leaderListeners.all()) {
+        callback.invoke(listener -> notifyLeader(listener, ready));
+      }
+      setOnLeaderTerm(0);
+    }
+  }
+
+  private void notifyFollower(Callback<? extends LongConsumer> callback, long over) {
+    for (int attempt = 0; !callback.hasEnded(); attempt++) {
+      try {
+        callback.invoke(listener -> listener.accept(over));
+        return;
+      } catch (Throwable thrown) {
+        log(over, thrown);
+        if (attempt == FOLLOWER_PAUSES.size()) {
+          onFollowerFailed.accept(thrown);
+          return;
         }
-        announcedTerm = ready;
-        setOnLeaderTerm(ready);
-        for (Callback<LeaderListener> callback : leaderListeners.all()) {
-          callback.invoke(listener -> {
-            // The term may have ended while the previous listener was running.
-            if (listener.notifiedTerm != ready && readyTerm == ready) {
-              listener.notifiedTerm = ready;
-              invoke(listener.listener, ready);
-            }
-          });
-        }
-        setOnLeaderTerm(0);
+        Callback.await(callback.finished, Deadline.after(threads, FOLLOWER_PAUSES.get(attempt)));
       }
     }
   }
 
-  /** Waits for a change since the last call. Returns false once closed. */
-  private boolean awaitChange() {
-    while (true) {
-      CompletableFuture<Object> next;
-      lock.lock();
-      try {
-        if (hasChange) {
-          hasChange = false;
-          return true;
-        }
-        if (closed) {
-          return false;
-        }
-        next = changed;
-      } finally {
-        lock.unlock();
-      }
-      try {
-        threads.await(next, Long.MAX_VALUE);
-      } catch (InterruptedException meantForCallback) {
-        // A callback has left its interrupt status set.
-      }
+  private void notifyLeader(LeaderListener listener, long ready) {
+    // The term may have ended while the previous listener was running.
+    if (listener.notifiedTerm != ready && readyTerm == ready) {
+      listener.notifiedTerm = ready;
+      invoke(listener.listener, ready);
     }
   }
 
@@ -309,10 +335,14 @@ public final class LeaderCallbacks {
     try {
       listener.accept(term);
     } catch (Throwable thrown) {
-      LOGGER.log(
-          System.Logger.Level.WARNING,
-          "a leadership callback threw an exception for the term or token " + term + "; continuing",
-          thrown);
+      log(term, thrown);
     }
+  }
+
+  private static void log(long term, Throwable thrown) {
+    LOGGER.log(
+        System.Logger.Level.WARNING,
+        "a leadership callback threw an exception for the term or token " + term,
+        thrown);
   }
 }

@@ -37,6 +37,11 @@ public final class NonBlocking {
         });
   }
 
+  /** Returns whether the calling thread is in {@link #call}. */
+  static boolean isActive() {
+    return RUNNING.get() != null;
+  }
+
   /**
    * Checks that the calling thread may wait or write. The outcome does not depend on whether the
    * call would actually wait, so a state machine fails in the same way on every member.

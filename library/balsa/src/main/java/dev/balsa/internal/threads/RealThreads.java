@@ -4,11 +4,13 @@ import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.sessions.SessionTicker;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -36,10 +38,22 @@ public final class RealThreads implements ApplicationThreads {
       new CompletionExecutor("balsa-completion", PLATFORM_THREADS_MAX);
   private final Semaphore callbackThreads = new Semaphore(PLATFORM_THREADS_MAX);
 
+  private final ScheduledThreadPoolExecutor timer =
+      new ScheduledThreadPoolExecutor(
+          1,
+          Thread.ofPlatform()
+              .name("balsa-timer")
+              .daemon()
+              .inheritInheritableThreadLocals(false)
+              .factory());
+
   private final NanoClock clock = NanoClock.system();
   private final SecureRandom random = new SecureRandom();
 
-  private RealThreads() {}
+  private RealThreads() {
+    timer.setKeepAliveTime(1, TimeUnit.SECONDS);
+    timer.allowCoreThreadTimeOut(true);
+  }
 
   private static Executor newReaders() {
     ThreadPoolExecutor pool =
@@ -126,6 +140,11 @@ public final class RealThreads implements ApplicationThreads {
   @Override
   public <T extends @Nullable Object> ApplicationFuture<T> future() {
     return new ApplicationFuture<>();
+  }
+
+  @Override
+  public void schedule(Duration delay, Runnable task) {
+    var unused = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   @Override

@@ -219,7 +219,8 @@ final class Connector {
     client.login(first.user(), first.password(), until(deadlineNanos));
     // The supplier may block, so it must not run on the connection's event loop.
     client.setCredentials(() ->
-        CompletableFuture.supplyAsync(supplier, RealThreads.INSTANCE.callbacks())
+        CompletableFuture.supplyAsync(
+                supplier, task -> RealThreads.INSTANCE.start("balsa-login", task))
             .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
             .thenApply(current ->
                 AuthenticateRequest.newBuilder()

@@ -112,7 +112,7 @@ class LockFaultsTest {
     assertThat(losses).hasValue(1);
     assertThatThrownBy(first::close)
         .isInstanceOf(LockLostException.class)
-        .hasMessageContaining("could not renew");
+        .hasMessageContaining("not renewed in time");
     assertThat(next.resultNow().isHeld()).isTrue();
     first.onLost(losses::incrementAndGet);
     cluster.advance(ofMillis(1));

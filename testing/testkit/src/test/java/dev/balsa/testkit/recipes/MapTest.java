@@ -175,12 +175,16 @@ class MapTest {
     map(cluster, 1)
         .listen(change -> {
           heard.add(change);
-          throw new ArithmeticException("thrown by the test");
+          if (heard.size() == 1) {
+            throw new ArithmeticException("thrown by the test");
+          }
         });
     cluster.member(1).map("m", String.class).put("a", "no number");
     map(cluster, 1).put("b", 1);
     cluster.advance(ofSeconds(1));
-    assertThat(heard).containsExactly(new MapChange.Gap<>(2), new MapChange.Put<>(3, "b", 1, null));
+    assertThat(heard)
+        .containsExactly(
+            new MapChange.Gap<>(2), new MapChange.Gap<>(2), new MapChange.Put<>(3, "b", 1, null));
   }
 
   @Test

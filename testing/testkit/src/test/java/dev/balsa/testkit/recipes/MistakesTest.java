@@ -139,7 +139,9 @@ class MistakesTest {
       election.campaign("ann").waitUntilLeader();
       cluster.advance(ofSeconds(1));
       assertThat(election.isLeader()).isTrue();
-      assertThat(heard).containsExactly(Optional.empty(), Optional.of("ann"));
+      // A listener that throws gets the same leader again.
+      assertThat(heard.stream().distinct()).containsExactly(Optional.empty(), Optional.of("ann"));
+      assertThat(heard).endsWith(Optional.of("ann"));
     }
   }
 

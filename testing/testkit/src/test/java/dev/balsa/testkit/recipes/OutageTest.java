@@ -167,7 +167,11 @@ class OutageTest {
     });
     endOutage();
     assertThat(closed).containsExactly(true);
-    assertThat(throwing).containsExactly(false, true);
+    assertThat(throwing)
+        .as("each state is repeated")
+        .isSorted()
+        .startsWith(false, false)
+        .endsWith(true, true);
   }
 
   @ParameterizedTest

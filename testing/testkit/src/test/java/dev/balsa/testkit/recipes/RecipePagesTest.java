@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
@@ -95,10 +96,19 @@ class RecipePagesTest {
   void lock() throws Exception {
     // lock.md
     DistributedLock lock = balsa.lock("export");
+    Thread worker = Thread.currentThread();
+    AtomicBoolean isLost = new AtomicBoolean();
     try (Hold hold = lock.tryAcquire(Duration.ofSeconds(5))) {
       if (hold != null) {
-        hold.onLost(Thread.currentThread()::interrupt);
+        hold.onLost(() -> {
+          isLost.set(true);
+          worker.interrupt();
+        });
         export(hold.token());
+      }
+    } finally {
+      if (isLost.get()) {
+        Thread.interrupted(); // clears the interrupt, so that it does not reach the next task
       }
     }
 
