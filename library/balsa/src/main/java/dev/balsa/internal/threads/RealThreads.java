@@ -5,6 +5,7 @@ import dev.balsa.log.Daemons;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.sessions.SessionTicker;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -152,6 +153,11 @@ public final class RealThreads implements ApplicationThreads {
   @Override
   public <T extends @Nullable Object> ApplicationFuture<T> future() {
     return new ApplicationFuture<>();
+  }
+
+  @Override
+  public void schedule(Duration delay, Runnable task) {
+    Daemons.after(delay.toNanos(), TimeUnit.NANOSECONDS).execute(task);
   }
 
   @Override

@@ -225,7 +225,7 @@ final class Connector {
     // The supplier may block, so it must not run on the connection's event loop.
     client.setCredentials(() ->
         Daemons.orTimeout(
-                CompletableFuture.supplyAsync(supplier, threads.callbacks()),
+                CompletableFuture.supplyAsync(supplier, task -> threads.start("balsa-login", task)),
                 requestTimeout.toMillis())
             .thenApply(current ->
                 AuthenticateRequest.newBuilder()
