@@ -312,8 +312,10 @@ public interface Balsa extends AutoCloseable {
    * writes, which are committed atomically when it returns. If it throws, nothing is written.
    *
    * <p>The body runs again if a key that it read has changed, so it must have no other effects. In
-   * the body, calls on this instance that write outside the transaction, wait, or start a task or
-   * another transaction throw {@link IllegalStateException}.
+   * the body, a call on any instance that reads or writes outside the transaction, waits, or starts
+   * or ends something, such as a listener or a hold, throws {@link IllegalStateException}. The
+   * exception is {@link IdGenerator#next}, for which a retry only skips IDs. The same rule applies
+   * to the function of {@code compute}.
    *
    * <p>By default, a transaction that writes can read 128 keys and write 128 keys, or 127 with
    * etcd. See {@link MemberBuilder#maxTxnOps}.

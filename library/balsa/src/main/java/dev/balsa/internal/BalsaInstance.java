@@ -29,6 +29,7 @@ import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.AsyncCall;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.recipes.DistributedBarrier;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedDeque;
@@ -218,12 +219,13 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public boolean waitUntilReady(Duration timeout) throws InterruptedException {
+    RetriedCode.check();
     return awaitReady(timeout.isPositive() ? timeout : READY_CHECK_MAX);
   }
 
   @Override
   public Subscription onReachabilityChange(Consumer<Boolean> listener) {
-    requests.rejectWriteInTransaction();
+    RetriedCode.check();
     return reachability.add(this, listener);
   }
 
@@ -237,7 +239,7 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public <R extends @Nullable Object> CompletableFuture<R> async(Callable<R> call) {
-    requests.rejectWriteInTransaction();
+    RetriedCode.check();
     return AsyncCall.start(requests.threads(), Objects.requireNonNull(call, "call"));
   }
 }

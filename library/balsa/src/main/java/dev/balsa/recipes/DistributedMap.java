@@ -182,7 +182,8 @@ public interface DistributedMap<K, V> {
    * @param key the key
    * @param function receives a copy of the current value or null, and returns the new value or null
    *     to remove it. It runs again after a conflict, so it must have no other side effects than
-   *     modifying that copy. If it throws, nothing changes and the caller gets the exception
+   *     modifying that copy, and like the body of a transaction, it must not make other requests.
+   *     If it throws, nothing changes and the caller gets the exception
    * @return the new value, or null if there is none
    */
   @Nullable V compute(K key, UnaryOperator<@Nullable V> function);

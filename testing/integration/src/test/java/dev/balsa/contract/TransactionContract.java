@@ -43,6 +43,20 @@ interface TransactionContract extends Deployment {
   }
 
   @Test
+  default void retriedCodeCannotReadOutsideTransaction() {
+    DistributedCounter own = first().counter(newName());
+    for (DistributedCounter counter : List.of(own, second().counter(newName()))) {
+      assertThatIllegalStateException()
+          .isThrownBy(() -> first().runInTransaction(tx -> own.within(tx).set(counter.get() + 1)))
+          .withMessageContaining("within(transaction)");
+      assertThatIllegalStateException()
+          .isThrownBy(() -> first().value(newName(), Long.class).compute(_ -> counter.get()))
+          .withMessageContaining("compute");
+    }
+    assertThat(own.get()).isZero();
+  }
+
+  @Test
   default void contendedTransfersKeepTheTotal() throws Exception {
     String name = newName();
     List<Long> totals =

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
@@ -203,7 +204,7 @@ interface UnusualValuesContract extends Deployment {
             (old, added) -> {
               countAttempt(attempts);
               if (attempts.get() == 1) {
-                map.put("a", Tally.of(3));
+                CompletableFuture.runAsync(() -> map.put("a", Tally.of(3))).join();
               }
               added.count += old.count;
               return added;

@@ -83,7 +83,7 @@ class ErrorMessagesTest {
     assertThatThrownBy(() ->
             balsa.transaction(tx -> {
               long seats = balsa.counter("seats").within(tx).get();
-              rival.add(1);
+              Rival.run(() -> rival.add(1));
               balsa.value("copy", Long.class).within(tx).set(seats);
               return seats;
             }))

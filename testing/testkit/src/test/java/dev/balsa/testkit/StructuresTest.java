@@ -141,7 +141,7 @@ class StructuresTest {
           orders.within(tx).add("3 nails");
           orders.within(tx).add("1 old");
           assertThat(orders.within(tx).all()).containsExactly("3 nails", "1 old");
-          assertThat(orders.size()).isZero();
+          Rival.run(() -> assertThat(orders.size()).isZero());
           assertThat(stock.within(tx).remove("old")).isTrue();
           member.counter("sold").within(tx).add(4);
           return stock.within(tx).compute("nail", number -> number - 3);
@@ -168,9 +168,9 @@ class StructuresTest {
     member.transaction(tx -> {
       seen.add(Objects.requireNonNullElse(map.within(tx).get("a"), 0));
       if (seen.size() == 1) {
-        cluster.member(2).map("m", Integer.class).put("a", 2);
+        Rival.run(() -> cluster.member(2).map("m", Integer.class).put("a", 2));
       } else if (seen.size() == 2) {
-        cluster.member(2).map("m", Integer.class).remove("a");
+        Rival.run(() -> cluster.member(2).map("m", Integer.class).remove("a"));
       }
       map.within(tx).put("copy", seen.getLast());
       return seen.size();
@@ -189,9 +189,9 @@ class StructuresTest {
         member.transaction(tx -> {
           long found = map.within(tx).size();
           if (runs[0]++ == 0) {
-            cluster.member(2).map("m", Integer.class).put("a", 1);
+            Rival.run(() -> cluster.member(2).map("m", Integer.class).put("a", 1));
           } else if (runs[0] == 2) {
-            cluster.member(2).map("m", Integer.class).remove("b");
+            Rival.run(() -> cluster.member(2).map("m", Integer.class).remove("b"));
           }
           map.within(tx).put("size", (int) found);
           return found;
@@ -209,7 +209,7 @@ class StructuresTest {
         member.transaction(tx -> {
           String found = owners.within(tx).get("desk");
           if (found == null) {
-            cluster.member(2).map("owners", String.class).put("desk", "ann");
+            Rival.run(() -> cluster.member(2).map("owners", String.class).put("desk", "ann"));
             owners.within(tx).put("desk", "bob");
           }
           return found;

@@ -6,7 +6,6 @@ import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.PendingResult;
-import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.StoreRequests;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
@@ -96,9 +95,6 @@ public final class DequeRecipe<T> implements DistributedDeque<T> {
   }
 
   private @Nullable T poll(SortOrder order) {
-    if (requests instanceof Requests cluster) {
-      cluster.rejectWriteInTransaction();
-    }
     long deadlineNanos = requests.cluster().deadlineNanos();
     KeyValue end = KeyHandle.first(requests.range(end(order)).await());
     while (end != null) {

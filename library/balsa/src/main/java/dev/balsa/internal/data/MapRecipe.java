@@ -14,6 +14,7 @@ import dev.balsa.internal.requests.PendingResult;
 import dev.balsa.internal.requests.RangeIterator;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.StoreRequests;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
@@ -369,9 +370,7 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
   private Subscription listen(
       LongSupplier start, boolean startsNow, Consumer<MapChange<K, V>> listener) {
     Objects.requireNonNull(listener, "listener");
-    if (requests.cluster().isInTransaction()) {
-      throw new IllegalStateException("cannot listen within a transaction, which may be retried");
-    }
+    RetriedCode.check();
     return new MapSubscription<>(requests.cluster(), all.keys(), this::decoded, listener)
         .start(start, startsNow);
   }

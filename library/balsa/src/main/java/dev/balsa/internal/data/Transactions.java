@@ -4,6 +4,7 @@ import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.requests.ContentionBackoff;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.TransactionRequests;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.recipes.Transaction;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -17,13 +18,14 @@ public record Transactions(Requests requests) {
   private static final int PAUSE_DOUBLINGS_MAX = 7;
 
   public <R extends @Nullable Object> R run(Function<Transaction, R> body) {
+    RetriedCode.check();
     long deadlineNanos = requests.deadlineNanos();
     ContentionBackoff.Permit call = requests.backoff().withoutTurn();
     for (int lost = 0; ; lost++) {
       TransactionRequests buffer = new TransactionRequests(requests, call);
       TransactionAttempt attempt = new TransactionAttempt(buffer);
       try {
-        R result = requests.runInTransaction(() -> body.apply(attempt));
+        R result = RetriedCode.call("the body of a transaction", () -> body.apply(attempt));
         if (!buffer.isCompacted() && attempt.commit()) {
           return result;
         }
@@ -53,7 +55,7 @@ public record Transactions(Requests requests) {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new RejectedException(
-          RejectedException.Reason.UNAVAILABLE,
+          RejectedException.Reason.INTERRUPTED,
           "interrupted between attempts; no changes were made");
     }
   }

@@ -7,6 +7,7 @@ import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
@@ -88,7 +89,8 @@ public record DelayedElements(RecipeContext context, QueueKeys keys) {
     RangeRequest timers = RangeRequest.prefix(keys.timer("")).counting();
     // etcd counts by visiting each key, and a take from it starts with a read anyway.
     Requests requests = context.requests();
-    boolean isEtcd = !requests.reading(requests.backend()::hasExtendedTransactions).await();
+    boolean isEtcd =
+        !RetriedCode.exempt(requests.reading(requests.backend()::hasExtendedTransactions)::await);
     TxnResponse counts =
         isEtcd
             ? read(mode, groups, timers)

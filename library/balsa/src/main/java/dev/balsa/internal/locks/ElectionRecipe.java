@@ -8,6 +8,7 @@ import dev.balsa.internal.threads.Callback;
 import dev.balsa.internal.threads.CallbackList;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.LeaderCallbacks;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
@@ -71,7 +72,7 @@ public final class ElectionRecipe implements LeaderElection {
   @Override
   public synchronized LeaderElection campaign(String value) {
     Objects.requireNonNull(value, "value");
-    context.requests().rejectWriteInTransaction();
+    RetriedCode.check();
     if (isCampaigning) {
       throw new IllegalStateException("already campaigning in " + this);
     }
@@ -109,6 +110,7 @@ public final class ElectionRecipe implements LeaderElection {
 
   @Override
   public Subscription onLeader(Consumer<Hold> listener) {
+    RetriedCode.check();
     Objects.requireNonNull(listener, "listener");
     endWithInstance();
     return callbacks.onLeader(token -> {
@@ -131,12 +133,14 @@ public final class ElectionRecipe implements LeaderElection {
 
   @Override
   public Subscription onFollower(LongConsumer listener) {
+    RetriedCode.check();
     endWithInstance();
     return callbacks.onFollower(listener);
   }
 
   @Override
   public synchronized Subscription onLeaderChange(Consumer<Optional<String>> listener) {
+    RetriedCode.check();
     begin();
     Callback<Consumer<Optional<String>>> callback = observers.add(listener);
     context.threads().callbacks().execute(() -> observe(callback));
@@ -160,7 +164,7 @@ public final class ElectionRecipe implements LeaderElection {
 
   @Override
   public @Nullable Hold waitUntilLeader(Duration timeout) throws InterruptedException {
-    context.rejectInTransaction();
+    RetriedCode.check();
     Retries.throwIfInterrupted();
     if (!isCampaigning) {
       throw new IllegalStateException("not campaigning in " + this + "; call campaign() first");
@@ -190,6 +194,7 @@ public final class ElectionRecipe implements LeaderElection {
 
   @Override
   public void resign() {
+    RetriedCode.check();
     callbacks.leads(0);
     if (!callbacks.isCallbackThread()) {
       callbacks.interruptOnLeader();
@@ -199,6 +204,7 @@ public final class ElectionRecipe implements LeaderElection {
 
   @Override
   public void close() {
+    RetriedCode.check();
     synchronized (this) {
       isClosed = true;
     }

@@ -6,6 +6,7 @@ import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.NonBlocking;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.internal.threads.Uninterruptibly;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.Registration;
@@ -46,7 +47,7 @@ final class KeyRegistration<V> implements Registration<V> {
   @Override
   public void set(V next) {
     NonBlocking.check();
-    context.requests().rejectWriteInTransaction();
+    RetriedCode.check();
     Bytes encoded = KeyHandle.encode(codec, next);
     if (hasEnded) {
       throwIfFailed();
@@ -146,7 +147,7 @@ final class KeyRegistration<V> implements Registration<V> {
   @Override
   public void close() {
     NonBlocking.check();
-    context.requests().rejectWriteInTransaction();
+    RetriedCode.check();
     CompletableFuture<Boolean> deletion = end(null);
     Deadline deadline = context.requestDeadline();
     Uninterruptibly.await(() -> context.threads().await(deletion, deadline.remainingNanos()));

@@ -8,6 +8,7 @@ import dev.balsa.internal.requests.TransactionRequests;
 import dev.balsa.internal.threads.Callback;
 import dev.balsa.internal.threads.CallbackList;
 import dev.balsa.internal.threads.NonBlocking;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
@@ -188,6 +189,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
 
   @Override
   public final Subscription onLost(Runnable action) {
+    RetriedCode.check();
     Subscription subscription = lossActions.add(Objects.requireNonNull(action, "action"));
     settleLossActions();
     return subscription;
@@ -247,6 +249,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
 
   @Override
   public void close() {
+    RetriedCode.check();
     // A later failure would leave a key that is neither held nor deleted.
     NonBlocking.check();
     if (!release()) {

@@ -4,6 +4,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.NonBlocking;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.RequestOp;
@@ -137,6 +138,7 @@ public record LockRecipe(RecipeContext context, Bytes prefix, Mode mode)
 
   @Override
   public void unlock() {
+    RetriedCode.check();
     NonBlocking.check();
     LeasedKey hold = context.threadHolds().leave(prefix, mode);
     if (holdCount() > 0) {

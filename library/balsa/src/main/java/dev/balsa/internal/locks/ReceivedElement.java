@@ -10,6 +10,7 @@ import dev.balsa.internal.requests.PendingResult;
 import dev.balsa.internal.requests.StoreRequests;
 import dev.balsa.internal.requests.TransactionRequests;
 import dev.balsa.internal.threads.NonBlocking;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
@@ -91,7 +92,7 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
     if (delay.isPositive()) {
       ExpiryLeases.checked(delay);
     }
-    context.requests().rejectWriteInTransaction();
+    RetriedCode.check();
     requireHeld();
     if (!delay.isPositive()) {
       super.close();
@@ -102,6 +103,7 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
 
   @Override
   public void close() {
+    RetriedCode.check();
     NonBlocking.check();
     try {
       if (isHeld()) {

@@ -7,6 +7,7 @@ import dev.balsa.internal.requests.PendingResult;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.internal.threads.Uninterruptibly;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.PutRequest;
@@ -124,7 +125,7 @@ public final class RecipeContext {
     return followers;
   }
 
-  /** Creates a write of a recipe's protocol, which is allowed even in a transaction body. */
+  /** Creates a write of a recipe's protocol, which is sent even by an interrupted thread. */
   <R extends Response> PendingResult<?, R> write(Request request, Class<R> kind) {
     return requests.result(() -> requests.backend().write(request)).about(request).as(kind::cast);
   }
@@ -161,27 +162,14 @@ public final class RecipeContext {
     }
   }
 
-  /**
-   * Rejects blocking calls in a transaction body. A retried body would wait for its own lock, or
-   * lose the element that it took.
-   */
-  public void rejectInTransaction() {
-    if (requests.isInTransaction()) {
-      throw new IllegalStateException(
-          "cannot wait within a transaction, because its body may be retried: make "
-              + "this call first, then call require(hold) or done(delivery) in the "
-              + "transaction");
-    }
-  }
-
-  /** Returns the deadline for a blocking call; see {@link #rejectInTransaction}. */
+  /** Returns the deadline for a blocking call; see {@link RetriedCode#check}. */
   public Deadline deadline(Duration time) {
-    rejectInTransaction();
+    RetriedCode.check();
     return Deadline.after(threads(), time);
   }
 
   public Deadline noDeadline() {
-    rejectInTransaction();
+    RetriedCode.check();
     return Deadline.never(threads());
   }
 

@@ -6,6 +6,7 @@ import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.threads.NonBlocking;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.responses.RangeResponse;
@@ -54,7 +55,7 @@ public final class RegisteredKeys extends KeyMirror {
   public static <V> Registration<V> register(
       RecipeContext context, Bytes prefix, Bytes key, Codec<V> codec, V value) {
     NonBlocking.check();
-    context.requests().rejectWriteInTransaction();
+    RetriedCode.check();
     Bytes encoded = KeyHandle.encode(codec, value);
     KeyRegistration<V> registration;
     try (RegisteredKeys map =

@@ -3,6 +3,7 @@ package dev.balsa.internal.locks;
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.PutRequest;
@@ -30,7 +31,7 @@ public record SemaphoreRecipe(RecipeContext context, Bytes prefix, int initialPe
   /** Creates the semaphore in the cluster, unless it exists. */
   public static SemaphoreRecipe open(RecipeContext context, Bytes prefix, int permits) {
     requireNotNegative(permits);
-    context.rejectInTransaction();
+    RetriedCode.check();
     Bytes key = WaitQueue.permitsKey(prefix);
     // A stale read is harmless, because an acquisition also creates a missing semaphore.
     if (context.read(new ReadMode.AtLeast(0), RangeRequest.of(key)).kvs().isEmpty()) {

@@ -6,6 +6,7 @@ import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.threads.Callback;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.internal.threads.Uninterruptibly;
 import dev.balsa.kv.requests.KeyValue;
@@ -85,9 +86,7 @@ public final class StateFollower<E, S> implements Subscription {
       Function<KeyValue, E> decoder,
       States<E, S> states,
       Consumer<S> listener) {
-    if (context.requests().isInTransaction()) {
-      throw new IllegalStateException("cannot follow within a transaction, which may be retried");
-    }
+    RetriedCode.check();
     context.lease().requireOpen();
     var follower = new StateFollower<>(context, range, decoder, states, listener);
     context.followers().add(follower);

@@ -16,6 +16,7 @@ import dev.balsa.internal.requests.RequestObservers;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.LeaderCallbacks;
 import dev.balsa.internal.threads.RealThreads;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.kv.Store;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.backup.LogBackup;
@@ -243,16 +244,19 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
 
   @Override
   public Subscription onRaftLeader(LongConsumer callback) {
+    RetriedCode.check();
     return leadership.onLeader(callback);
   }
 
   @Override
   public Subscription onRaftFollower(LongConsumer callback) {
+    RetriedCode.check();
     return leadership.onFollower(callback);
   }
 
   @Override
   public boolean waitUntilLeader(Duration timeout) throws InterruptedException {
+    RetriedCode.check();
     return leadership.await(timeout);
   }
 
@@ -351,6 +355,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
 
   @Override
   public void backUp(Path destination) throws IOException {
+    RetriedCode.check();
     Objects.requireNonNull(destination, "destination");
     Path directory = cluster.directory();
     if (directory == null || !(member instanceof MemberAssembly)) {
@@ -379,6 +384,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
 
   @Override
   public Subscription observe(RequestObserver observer) {
+    RetriedCode.check();
     return observers.add(observer);
   }
 
@@ -436,6 +442,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
 
   @Override
   public void close() {
+    RetriedCode.check();
     leadership.close(CALLBACKS_CLOSE_MILLIS);
     recipes.close();
     requests.awaitAsyncWrites();

@@ -4,6 +4,7 @@ import dev.balsa.Member;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.ChangeOptions;
 import dev.balsa.node.ChangeRequest;
@@ -44,6 +45,7 @@ final class MembershipChanges {
   }
 
   int upgrade() {
+    RetriedCode.check();
     // The node limits the wait.
     CompletableFuture<Integer> level = node.upgrade();
     await(level);
@@ -59,6 +61,7 @@ final class MembershipChanges {
   }
 
   private void request(Kind kind, long id, String address) {
+    RetriedCode.check();
     if (id < 1 || id != MemberId.number(id)) {
       throw new IllegalArgumentException("invalid member ID " + id);
     }

@@ -6,6 +6,7 @@ import dev.balsa.internal.BalsaInstance;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.telemetry.RequestObserver;
 import java.time.Duration;
@@ -66,6 +67,7 @@ public final class RemoteBalsa extends BalsaInstance {
 
   @Override
   public Subscription observe(RequestObserver observer) {
+    RetriedCode.check();
     return backend.observers().add(observer);
   }
 
@@ -83,6 +85,7 @@ public final class RemoteBalsa extends BalsaInstance {
 
   @Override
   public void close() {
+    RetriedCode.check();
     try {
       recipes.close();
       requests.awaitAsyncWrites();

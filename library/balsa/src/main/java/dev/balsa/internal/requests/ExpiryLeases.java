@@ -111,7 +111,7 @@ public final class ExpiryLeases {
       shared = share(checked(timeToLive).toNanos());
       try {
         CompletableFuture<Long> granted = shared.granted;
-        return write.apply(requests.reading(() -> granted));
+        return write.apply(requests.preparing(() -> granted));
       } catch (RejectedException rejected) {
         discardOrThrow(rejected, Set.of(shared.id));
       }

@@ -3,6 +3,7 @@ package dev.balsa.internal.requests;
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.CodecException;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
@@ -121,7 +122,9 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
     List<@Nullable T> result = new ArrayList<>(1);
     modify(
         pair -> {
-          T next = function.apply(value(pair));
+          T next =
+              RetriedCode.<@Nullable T>call(
+                  "the function of compute", () -> function.apply(value(pair)));
           result.clear();
           result.add(next);
           if (next != null && timeToLive == null && pair != null && pair.lease() != 0) {
@@ -139,8 +142,9 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
    */
   private boolean modify(
       Function<@Nullable KeyValue, @Nullable RequestOp> decision, @Nullable Duration timeToLive) {
-    if (requests instanceof Requests cluster) {
-      cluster.rejectWriteInTransaction();
+    if (requests instanceof Requests) {
+      // The wait for a turn would come before the check of the first read.
+      RetriedCode.check();
     }
     long deadlineNanos = requests.cluster().deadlineNanos();
     try (ContentionBackoff.Permit turn = requests.turn(key)) {

@@ -9,6 +9,7 @@ import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.backend.Subjects;
 import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
@@ -38,9 +39,6 @@ public final class Requests implements StoreRequests {
   private final ContentionBackoff turns;
   private final ExpiryLeases expiryLeases;
   private final RangeCopies copies = new RangeCopies(this);
-
-  /** The threads that are running the body of a transaction. */
-  private final Set<Thread> inTransaction = ConcurrentHashMap.newKeySet();
 
   private final Set<CompletableFuture<?>> asyncWrites = ConcurrentHashMap.newKeySet();
   private final AtomicInteger waitingListeners = new AtomicInteger();
@@ -78,11 +76,7 @@ public final class Requests implements StoreRequests {
   private <A, R> PendingResult<A, R> writing(
       Supplier<CompletableFuture<A>> request, Function<A, R> mapper) {
     return new PendingResult<>(
-        request,
-        mapper,
-        call(BlockingCall.Kind.WRITE),
-        this::rejectWriteInTransaction,
-        this::track);
+        request, mapper, call(BlockingCall.Kind.WRITE), RetriedCode::check, this::track);
   }
 
   private BlockingCall call(BlockingCall.Kind kind) {
@@ -104,32 +98,6 @@ public final class Requests implements StoreRequests {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  /** Runs the body of a transaction, during which the current thread cannot write directly. */
-  public <R extends @Nullable Object> R runInTransaction(Supplier<R> body) {
-    if (!inTransaction.add(Thread.currentThread())) {
-      throw new IllegalStateException("transactions cannot be nested: use the outer transaction");
-    }
-    try {
-      return body.get();
-    } finally {
-      inTransaction.remove(Thread.currentThread());
-    }
-  }
-
-  /** Returns whether the current thread is running the body of a transaction. */
-  public boolean isInTransaction() {
-    return inTransaction.contains(Thread.currentThread());
-  }
-
-  /** Rejects a write in the body of a transaction, because a retry would repeat it. */
-  public void rejectWriteInTransaction() {
-    if (isInTransaction()) {
-      throw new IllegalStateException(
-          "this call is not part of the transaction, so a retry of the body would repeat it: use"
-              + " within(transaction), or make the call before or after the transaction");
     }
   }
 
@@ -193,7 +161,13 @@ public final class Requests implements StoreRequests {
   /** Like {@link #result}, for work that has no effect. */
   public <T extends @Nullable Object> PendingResult<T, T> reading(
       Supplier<CompletableFuture<T>> read) {
-    return new PendingResult<>(read, value -> value, call(BlockingCall.Kind.READ));
+    return new PendingResult<>(
+        read, value -> value, call(BlockingCall.Kind.READ), RetriedCode::check, ignored -> {});
+  }
+
+  /** Like {@link #reading}, for a step that a call in a transaction may need. */
+  <T> PendingResult<T, T> preparing(Supplier<CompletableFuture<T>> step) {
+    return new PendingResult<>(step, value -> value, call(BlockingCall.Kind.READ));
   }
 
   public ExpiryLeases expiryLeases() {

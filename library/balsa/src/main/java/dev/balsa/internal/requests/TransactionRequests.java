@@ -4,6 +4,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.backend.Subjects;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
@@ -122,7 +123,7 @@ public final class TransactionRequests implements StoreRequests {
     requireOpen();
     return cluster.result(() -> {
       try {
-        return CompletableFuture.completedFuture(work.get());
+        return CompletableFuture.completedFuture(RetriedCode.exempt(work));
       } catch (KvException rejected) {
         return CompletableFuture.failedFuture(rejected);
       }

@@ -100,7 +100,7 @@ class LocksTest {
             () -> candidate.waitUntilLeader(Duration.ZERO),
             () -> member.queue("q", Long.class).poll(Duration.ZERO));
     for (ThrowingCallable wait : waits) {
-      member.transaction(tx -> assertThatThrownBy(wait).hasMessageContaining("cannot wait"));
+      member.transaction(tx -> assertThatThrownBy(wait).hasMessageContaining("get it first"));
     }
     assertThatThrownBy(() -> member.transaction(tx -> member.lock("l").tryLock()))
         .isInstanceOf(IllegalStateException.class);

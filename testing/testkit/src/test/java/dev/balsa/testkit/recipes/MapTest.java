@@ -208,7 +208,7 @@ class MapTest {
   void listenIsRejectedInTransactionBody(TestCluster cluster) {
     assertThatThrownBy(
             () -> cluster.member(1).transaction(tx -> map(cluster, 1).listen(heard::add)))
-        .hasMessageContaining("cannot listen within a transaction");
+        .hasMessageContaining("not part of a transaction");
   }
 
   @Test

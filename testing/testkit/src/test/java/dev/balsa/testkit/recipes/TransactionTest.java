@@ -11,6 +11,7 @@ import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.MapPage;
 import dev.balsa.testkit.BalsaTest;
+import dev.balsa.testkit.Rival;
 import dev.balsa.testkit.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,7 @@ class TransactionTest {
     List<Integer> seen =
         client.transaction(tx -> {
           Integer a = map(client).within(tx).get("a");
-          map(cluster.member(2)).putAll(Map.of("a", 2, "b", 2));
+          Rival.run(() -> map(cluster.member(2)).putAll(Map.of("a", 2, "b", 2)));
           return List.of(a, map(client).within(tx).get("b"));
         });
     assertThat(seen).containsExactly(1, 1);
@@ -49,8 +50,8 @@ class TransactionTest {
       var own = map(balsa).within(tx);
       own.put("copy", own.containsKey("a") ? -1 : 0);
       if (runs.incrementAndGet() == 1) {
-        map(cluster.member(2)).put("b", 2);
-        LockFaultsTest.write(cluster, new CompactionRequest(3));
+        Rival.run(() -> map(cluster.member(2)).put("b", 2));
+        Rival.run(() -> LockFaultsTest.write(cluster, new CompactionRequest(3)));
         cluster.advance(ofSeconds(1));
       }
       try {
@@ -99,9 +100,9 @@ class TransactionTest {
         balsa.transaction(tx -> {
           String first = balsa.deque("d", String.class).within(tx).pollFirst();
           if (runs.incrementAndGet() == 1) {
-            other.addFirst("a");
+            Rival.run(() -> other.addFirst("a"));
           } else {
-            other.addLast("d");
+            Rival.run(() -> other.addLast("d"));
           }
           return first;
         });
@@ -116,7 +117,7 @@ class TransactionTest {
     balsa.transaction(tx -> {
       balsa.deque("d", String.class).within(tx).addLast("own");
       if (runs.incrementAndGet() == 1) {
-        other.addLast("other");
+        Rival.run(() -> other.addLast("other"));
       }
       return true;
     });
