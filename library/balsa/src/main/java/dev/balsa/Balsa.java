@@ -378,8 +378,14 @@ public interface Balsa extends AutoCloseable {
    * <p>The code is interrupted if the returned future is canceled with {@code cancel(true)}, or is
    * completed from outside, as by {@code orTimeout}. If it still returns a {@link
    * dev.balsa.recipes.Hold}, a {@link Subscription}, a {@link dev.balsa.recipes.Registration} or a
-   * {@link LeaderElection}, alone or in an {@code Optional} or {@code List}, that object is closed.
-   * Canceling a dependent stage has no effect on the code.
+   * {@link LeaderElection}, that object is closed. If it returns an element that it has removed
+   * from a queue or deque outside a transaction, the element is put back: at the tail of the queue,
+   * or at the same end of the deque. This includes objects in an {@code Optional}, collection, map,
+   * array or accessible record. Canceling a dependent stage has no effect on the code.
+   *
+   * <p>The code is also interrupted when this instance stops. The future then fails with a {@link
+   * dev.balsa.exception.RejectedException} in place of an {@code InterruptedException}, or if the
+   * code has not started.
    *
    * @param <R> the type of the result
    * @param call the code to run
@@ -435,8 +441,9 @@ public interface Balsa extends AutoCloseable {
   CompletableFuture<@Nullable Void> terminated();
 
   /**
-   * Stops this member or client. It waits up to the request timeout for asynchronous writes, then
-   * fails the pending requests and releases its resources. A leader transfers leadership first.
+   * Stops this member or client. It interrupts the code of {@link #async}, and waits up to the
+   * request timeout for that code and for asynchronous writes. It then fails the pending requests
+   * and releases its resources. A leader transfers leadership first.
    *
    * <p>Closing never releases a lock, permit, delivery or election that is still held. It grants no
    * new ones, and waits up to the {@linkplain MemberBuilder#leaseTtl lease TTL} for other threads

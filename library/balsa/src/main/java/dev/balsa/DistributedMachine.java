@@ -40,7 +40,8 @@ public interface DistributedMachine<C, R extends @Nullable Object> {
 
   /**
    * Applies a command without blocking. The commands of one {@link Balsa} instance are applied in
-   * call order. Canceling the future does not withdraw the command.
+   * call order. Canceling the future withdraws the command only if it has not been sent, so its
+   * outcome is unknown.
    *
    * @param command the command, which is encoded before this method returns
    * @return a future for the result, which fails with the exceptions of {@link #apply}

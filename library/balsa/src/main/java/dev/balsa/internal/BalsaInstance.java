@@ -46,7 +46,11 @@ import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.recipes.Transaction;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -62,6 +66,9 @@ public abstract class BalsaInstance implements Balsa {
   protected final RecipeContext recipes;
   private final @Nullable String namespace;
   private final Reachability reachability;
+
+  /** In the order of their start, so that a simulation stops them in a repeatable order. */
+  private final Set<AsyncCall<?>> asyncCalls = Collections.synchronizedSet(new LinkedHashSet<>());
 
   /**
    * Creates an instance without sending a request.
@@ -82,6 +89,7 @@ public abstract class BalsaInstance implements Balsa {
     this.requests = new Requests(backend);
     this.recipes =
         new RecipeContext(requests, new SharedLease(requests, leasePrefix, leaseSeconds), address);
+    var unused = backend.stopped().thenRun(this::stopAsyncCalls);
   }
 
   /** Returns the place of a key in the namespace of this instance. */
@@ -240,6 +248,28 @@ public abstract class BalsaInstance implements Balsa {
   @Override
   public <R extends @Nullable Object> CompletableFuture<R> async(Callable<R> call) {
     RetriedCode.check();
-    return AsyncCall.start(requests.threads(), Objects.requireNonNull(call, "call"));
+    AsyncCall<R> created =
+        AsyncCall.create(requests.threads(), Objects.requireNonNull(call, "call"));
+    asyncCalls.add(created);
+    var unused = created.finished().thenRun(() -> asyncCalls.remove(created));
+    if (recipes.lease().isStopped() || requests.backend().stopped().isDone()) {
+      created.stop();
+    }
+    return created.start();
+  }
+
+  /** Ends the recipes and the asynchronous calls, while the backend still serves their cleanup. */
+  protected final void closeCalls() {
+    // Closing the backend must not interrupt the thread that closes it.
+    asyncCalls.removeIf(AsyncCall::isCurrent);
+    recipes.close();
+    stopAsyncCalls().forEach(call -> requests.track(call.finished()));
+    requests.awaitAsyncWrites();
+  }
+
+  private List<AsyncCall<?>> stopAsyncCalls() {
+    List<AsyncCall<?>> running = List.copyOf(asyncCalls);
+    running.forEach(AsyncCall::stop);
+    return running;
   }
 }

@@ -15,8 +15,9 @@ import java.util.concurrent.TimeoutException;
  * long round = step.await(Duration.ofMinutes(1)); // returns when a second party waits, too
  * }
  *
- * <p>A party that is interrupted, loses its lease or gets no response at the very end of a round
- * may have been counted without learning of it.
+ * <p>A party that is interrupted after a round has counted it returns that round, and remains
+ * interrupted. One that loses its lease or gets no response at the very end of a round may have
+ * been counted without learning of it.
  *
  * <p>Barriers are thread-safe and follow the {@linkplain DistributedLock##waiting rules for
  * waiting}. Methods throw {@link RequestFailedException} if a request fails.

@@ -100,6 +100,26 @@ interface CallbackContract extends Deployment {
   }
 
   @Test
+  default void canceledCallPutsBackTheElementThatItReturns() throws Exception {
+    String name = newName();
+    DistributedQueue<String> queue = first().queue(name, String.class);
+    queue.put("a");
+    CompletableFuture<Boolean> taken = new CompletableFuture<>();
+    CompletableFuture<Boolean> canceled = new CompletableFuture<>();
+    CompletableFuture<List<String>> call =
+        first()
+            .async(() -> {
+              List<String> elements = List.of(queue.take());
+              taken.complete(true);
+              canceled.join();
+              return elements;
+            });
+    assertThat(taken).succeedsWithin(Await.TIMEOUT);
+    canceled.complete(call.cancel(true));
+    assertThat(second().queue(name, String.class).poll(Await.TIMEOUT)).isEqualTo("a");
+  }
+
+  @Test
   default void failedCodecFailsOnlyItsCall() {
     String name = newName();
     first().map(name, Codec.utf8(), Codec.utf8()).put("k", "v");

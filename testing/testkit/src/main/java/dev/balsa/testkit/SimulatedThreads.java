@@ -115,6 +115,28 @@ final class SimulatedThreads implements ApplicationThreads {
     }
 
     @Override
+    public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
+      return unlessDone(unit.toNanos(timeout), () -> completeExceptionally(new TimeoutException()));
+    }
+
+    @Override
+    public CompletableFuture<T> completeOnTimeout(T value, long timeout, TimeUnit unit) {
+      return unlessDone(unit.toNanos(timeout), () -> complete(value));
+    }
+
+    /** Runs the action on a thread of the process, because dependent stages may block. */
+    private CompletableFuture<T> unlessDone(long nanos, Runnable action) {
+      scheduler.later(
+          Math.clamp(nanos, 0, Long.MAX_VALUE / 2),
+          () -> {
+            if (!isDone() && member.isAlive()) {
+              start("balsa-timeout", action);
+            }
+          });
+      return this;
+    }
+
+    @Override
     public T get() throws InterruptedException, ExecutionException {
       NonBlocking.check();
       scheduler.await(member, this, Long.MAX_VALUE);

@@ -1,7 +1,10 @@
 package dev.balsa.internal.locks;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
+import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.Signal;
@@ -50,7 +53,7 @@ public record BarrierRecipe(RecipeContext context, Bytes prefix, int parties)
     try (BarrierParties all = BarrierParties.open(context, prefix);
         KeyCreation creation = new KeyCreation(all, context.address(), guard)) {
       while (true) {
-        LeasedKey own = Objects.requireNonNull(creation.await(deadline, changed));
+        LeasedKey own = arrive(creation, deadline, changed);
         try {
           long round = awaitRound(all, own, deadline, changed);
           if (round == 0 && own.isHeld()) {
@@ -63,6 +66,11 @@ public record BarrierRecipe(RecipeContext context, Bytes prefix, int parties)
           if (round != 0) {
             return round;
           }
+          context.lease().requireOpen();
+        } catch (InterruptedException interrupted) {
+          return leaveAfter(interrupted, all, own);
+        } catch (RejectedException rejected) {
+          throw Failures.isClosed(rejected) && all.mayPass(own) ? unknown(rejected) : rejected;
         } finally {
           own.abandon();
         }
@@ -144,6 +152,45 @@ public record BarrierRecipe(RecipeContext context, Bytes prefix, int parties)
       round = BarrierState.of(state).roundOf(own.token());
     }
     return round;
+  }
+
+  /** Defers an interrupt while the key is being created, because the key may complete a round. */
+  private static LeasedKey arrive(KeyCreation creation, Deadline deadline, Signal changed)
+      throws InterruptedException {
+    try {
+      return Objects.requireNonNull(creation.await(deadline, changed));
+    } catch (InterruptedException interrupted) {
+      if (!creation.awaitSuccess(CONFIRMATION_TIMEOUT)) {
+        throw interrupted;
+      }
+      try {
+        return Objects.requireNonNull(creation.await(deadline, changed));
+      } finally {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** Returns the round that has counted an interrupted party, because the others have passed. */
+  private long leaveAfter(InterruptedException interrupted, BarrierParties all, LeasedKey own)
+      throws InterruptedException {
+    long round;
+    try {
+      round = all.mayPass(own) ? leave(all, own) : all.roundOf(own);
+    } catch (RequestFailedException failure) {
+      Thread.currentThread().interrupt();
+      throw unknown(failure);
+    }
+    if (round == 0) {
+      throw interrupted;
+    }
+    Thread.currentThread().interrupt();
+    return round;
+  }
+
+  private UnknownOutcomeException unknown(RequestFailedException cause) {
+    return new UnknownOutcomeException(
+        "stopped waiting at " + this + ", whose round may have counted this party", cause);
   }
 
   @Override

@@ -17,6 +17,7 @@ import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.TxnResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -86,6 +87,13 @@ final class KeyCreation implements AutoCloseable {
         Retries.pauseOrThrow(failure, deadline);
       }
     }
+  }
+
+  /** Waits for the response to an interrupted attempt, and returns whether it has succeeded. */
+  boolean awaitSuccess(Duration timeout) throws InterruptedException {
+    return pending != null
+        && context.threads().await(pending.response, timeout.toNanos())
+        && !pending.response.isCompletedExceptionally();
   }
 
   private Attempt send() {

@@ -33,10 +33,16 @@ public record QueueConsumer(RecipeContext context, QueueKeys keys) {
 
   /** Removes and returns the first available element, or null if the deadline passes. */
   public @Nullable KeyValue take(Deadline deadline) throws InterruptedException {
-    // An interrupt must not lose an element that has been removed.
-    return await(
-        () -> KeyHandle.first(context.write(removal(), RangeResponse.class).awaitUninterruptibly()),
-        deadline);
+    return await(this::remove, deadline);
+  }
+
+  /** Neither an interrupt nor closing the instance may lose an element that has been removed. */
+  private @Nullable KeyValue remove() {
+    if (context.lease().isStopped()) {
+      context.lease().requireOpen();
+    }
+    return KeyHandle.first(
+        context.requests().write(removal(), RangeResponse.class).awaitUninterruptibly());
   }
 
   /** Marks and returns the first available element, or null if the deadline passes. */

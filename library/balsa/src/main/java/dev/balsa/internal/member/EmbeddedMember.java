@@ -444,8 +444,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   public void close() {
     RetriedCode.check();
     leadership.close(CALLBACKS_CLOSE_MILLIS);
-    recipes.close();
-    requests.awaitAsyncWrites();
+    closeCalls();
     backend.close();
     member.close();
   }

@@ -5,15 +5,18 @@ import dev.balsa.core.Bytes;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.data.TransactionAttempt;
 import dev.balsa.internal.locks.QueueConsumer;
+import dev.balsa.internal.locks.Retries;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.StoreRequests;
+import dev.balsa.internal.threads.AsyncCall;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.Response;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Transaction;
@@ -70,7 +73,17 @@ public final class QueueRecipe<T> implements DistributedQueue<T> {
 
   private @Nullable T take(Deadline deadline) throws InterruptedException {
     KeyValue element = consumer().take(deadline);
-    return element == null ? null : KeyHandle.decode(codec, element);
+    if (element == null) {
+      return null;
+    }
+    T value = KeyHandle.decode(codec, element);
+    AsyncCall.onRemoved(value, this::putBack);
+    return value;
+  }
+
+  private void putBack(T element) throws InterruptedException {
+    var request = new PutSequentialRequest(consumer.keys().ready(), encode(element));
+    Retries.until(consumer.context().noDeadline(), requests.write(request, Response.class)::await);
   }
 
   @Override

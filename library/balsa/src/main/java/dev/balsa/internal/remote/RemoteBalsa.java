@@ -87,8 +87,7 @@ public final class RemoteBalsa extends BalsaInstance {
   public void close() {
     RetriedCode.check();
     try {
-      recipes.close();
-      requests.awaitAsyncWrites();
+      closeCalls();
     } finally {
       backend.close();
       backend.observers().stop();

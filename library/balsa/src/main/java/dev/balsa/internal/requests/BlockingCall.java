@@ -4,12 +4,14 @@ import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.Withdrawable;
+import dev.balsa.internal.threads.ApplicationFuture;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Uninterruptibly;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Blocks the calling thread until a response arrives.
@@ -88,6 +90,22 @@ public record BlockingCall(
               + "whether the request was applied"
               + subject.get());
     }
+  }
+
+  /** Makes giving up the future of an asynchronous write equivalent to interrupting a wait. */
+  <T extends @Nullable Object> CompletableFuture<T> cancelable(
+      CompletableFuture<?> response, ApplicationFuture<T> result) {
+    if (kind == Kind.WRITE) {
+      result.onCancel(() ->
+          new UnknownOutcomeException(
+              "canceled while waiting for the response; read the state to find out whether the"
+                  + " request was applied"
+                  + subject.get()));
+    }
+    if (response instanceof Withdrawable) {
+      var unused = result.whenComplete((value, failure) -> withdraw(response));
+    }
+    return result;
   }
 
   /** An abandoned write must not take effect after the caller's next one. */

@@ -34,7 +34,7 @@ public final class PendingResult<A, T extends @Nullable Object> {
    * Creates a request with a precondition, which throws to reject a call of the application. {@link
    * #send} skips it.
    *
-   * @param onAsync receives the response future of each {@link #async} call
+   * @param onAsync receives each response future for which closing the instance must wait
    */
   PendingResult(
       Supplier<CompletableFuture<A>> request,
@@ -77,11 +77,13 @@ public final class PendingResult<A, T extends @Nullable Object> {
     return mapper.apply(blockingCall.join(request.get()));
   }
 
-  /** Like {@link #await}, for a response that must not be lost to an interrupt. */
+  /** Like {@link #await}, for a response that must not be lost to an interrupt or a close. */
   public T awaitUninterruptibly() {
     NonBlocking.check();
     precondition.run();
-    return mapper.apply(blockingCall.joinUninterruptibly(request.get()));
+    CompletableFuture<A> response = request.get();
+    onAsync.accept(response);
+    return mapper.apply(blockingCall.joinUninterruptibly(response));
   }
 
   /**
@@ -99,9 +101,10 @@ public final class PendingResult<A, T extends @Nullable Object> {
   public CompletableFuture<T> async() {
     precondition.run();
     try {
-      CompletableFuture<A> response = converted(request.get());
+      CompletableFuture<A> sent = request.get();
+      CompletableFuture<A> response = converted(sent);
       onAsync.accept(response);
-      return blockingCall.threads().after(response, mapper);
+      return blockingCall.cancelable(sent, blockingCall.threads().after(response, mapper));
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(Failures.convert(e));
     }

@@ -83,8 +83,9 @@ public final class Requests implements StoreRequests {
     return new BlockingCall(threads, 2L * backend.requestTimeoutMillis() + 1000, kind, () -> "");
   }
 
+  /** Makes {@link #awaitAsyncWrites} wait for a future. */
   @SuppressWarnings("CollectionUndefinedEquality") // The set compares futures by identity.
-  private void track(CompletableFuture<?> write) {
+  public void track(CompletableFuture<?> write) {
     asyncWrites.add(write);
     var unused = write.whenComplete((response, failure) -> asyncWrites.remove(write));
   }

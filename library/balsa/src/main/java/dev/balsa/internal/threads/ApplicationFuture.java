@@ -1,9 +1,11 @@
 package dev.balsa.internal.threads;
 
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public class ApplicationFuture<T extends @Nullable Object> extends CompletableFuture<T> {
   private volatile @Nullable Runnable interrupter;
+  private volatile @Nullable Supplier<Throwable> cancellationCause;
 
   /** Creates an incomplete future. */
   public ApplicationFuture() {}
@@ -20,8 +23,17 @@ public class ApplicationFuture<T extends @Nullable Object> extends CompletableFu
     interrupter = action;
   }
 
+  /** Sets the cause of the {@link CancellationException} with which this future is canceled. */
+  public void onCancel(Supplier<Throwable> cause) {
+    cancellationCause = cause;
+  }
+
   @Override
   public boolean cancel(boolean mayInterruptIfRunning) {
+    Supplier<Throwable> cause = cancellationCause;
+    if (cause != null) {
+      completeExceptionally(new CancellationException().initCause(cause.get()));
+    }
     boolean isCanceled = super.cancel(mayInterruptIfRunning);
     Runnable action = interrupter;
     if (isCanceled && mayInterruptIfRunning && action != null) {

@@ -82,9 +82,9 @@ public interface ApplicationThreads extends NanoClock {
    * @param mapper the mapping function; if it throws, the returned future fails with that exception
    * @return a future for the mapped result, which fails with the same exception as the source
    */
-  default <A extends @Nullable Object, T extends @Nullable Object> CompletableFuture<T> after(
+  default <A extends @Nullable Object, T extends @Nullable Object> ApplicationFuture<T> after(
       CompletableFuture<A> source, Function<A, T> mapper) {
-    CompletableFuture<T> mapped = future();
+    ApplicationFuture<T> mapped = future();
     var unused =
         source.whenCompleteAsync(
             (result, failure) -> {

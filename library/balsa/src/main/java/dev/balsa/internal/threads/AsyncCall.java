@@ -1,23 +1,23 @@
 package dev.balsa.internal.threads;
 
-import dev.balsa.exception.LockLostException;
-import dev.balsa.recipes.Delivery;
-import dev.balsa.recipes.Hold;
-import dev.balsa.recipes.LeaderElection;
-import dev.balsa.recipes.Registration;
-import dev.balsa.recipes.Subscription;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
+import dev.balsa.exception.RejectedException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a blocking call on its own thread, and interrupts it when its result is not wanted. */
 public final class AsyncCall<T extends @Nullable Object> {
+  private static final ThreadLocal<AsyncCall<?>> CURRENT = new ThreadLocal<>();
+
   private final ApplicationThreads threads;
   private final Callable<T> call;
   private final ApplicationFuture<T> future;
+  private final UnreceivedResult unreceived = new UnreceivedResult();
+
+  /** Completes when the result has been delivered or given back. */
+  private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
+
+  private volatile boolean isStopped;
 
   /** The thread while it is in the call. Guarded by this. */
   private @Nullable Thread runner;
@@ -28,24 +28,72 @@ public final class AsyncCall<T extends @Nullable Object> {
     this.future = threads.future();
   }
 
-  /** Starts a call on a thread of {@link ApplicationThreads#callbacks}. */
-  public static <T extends @Nullable Object> CompletableFuture<T> start(
+  /** Creates a call that has not started. */
+  public static <T extends @Nullable Object> AsyncCall<T> create(
       ApplicationThreads threads, Callable<T> call) {
-    AsyncCall<T> started = new AsyncCall<>(threads, call);
-    started.future.onInterrupt(started::interrupt);
+    AsyncCall<T> created = new AsyncCall<>(threads, call);
+    created.future.onInterrupt(created::interrupt);
     // A timeout completes the future without canceling it. Only cancel(false) lets the call finish.
     var unused =
-        started.future.whenComplete((result, failure) -> {
-          if (!started.future.isCancelled()) {
-            started.interrupt();
+        created.future.whenComplete((result, failure) -> {
+          if (!created.future.isCancelled()) {
+            created.interrupt();
           }
         });
-    threads.callbacks().execute(started::run);
-    return started.future;
+    return created;
+  }
+
+  /** Starts the call on a thread of {@link ApplicationThreads#callbacks}. */
+  public CompletableFuture<T> start() {
+    if (isStopped) {
+      future.completeExceptionally(closed(null));
+      finished.complete(true);
+    } else {
+      threads.callbacks().execute(this::runAndFinish);
+    }
+    return future;
+  }
+
+  public CompletableFuture<?> finished() {
+    return finished;
+  }
+
+  /** Returns whether the calling thread is the one of this call. */
+  public boolean isCurrent() {
+    return equals(CURRENT.get());
+  }
+
+  /** Interrupts the call because its instance has stopped. The future still gets its outcome. */
+  public void stop() {
+    isStopped = true;
+    interrupt();
+  }
+
+  /** Notes that the calling thread has removed an element, in case nobody receives its result. */
+  public static <E> void onRemoved(E element, UnreceivedResult.PutBack<E> putBack) {
+    AsyncCall<?> current = CURRENT.get();
+    if (current != null) {
+      current.unreceived.onRemoved(element, putBack);
+    }
+  }
+
+  private static RejectedException closed(@Nullable Throwable cause) {
+    return new RejectedException(RejectedException.Reason.CLOSED, "Balsa has stopped", cause);
+  }
+
+  private void runAndFinish() {
+    CURRENT.set(this);
+    try {
+      run();
+    } finally {
+      CURRENT.remove();
+      finished.complete(true);
+    }
   }
 
   private void run() {
     if (!begin()) {
+      future.completeExceptionally(closed(null));
       return;
     }
     T result;
@@ -53,17 +101,18 @@ public final class AsyncCall<T extends @Nullable Object> {
       result = call.call();
     } catch (Throwable thrown) {
       end();
-      future.completeExceptionally(thrown);
+      future.completeExceptionally(
+          isStopped && thrown instanceof InterruptedException ? closed(thrown) : thrown);
       return;
     }
     end();
     if (!future.complete(result)) {
-      release(result);
+      unreceived.release(result);
     }
   }
 
   private synchronized boolean begin() {
-    if (future.isDone()) {
+    if (future.isDone() || isStopped) {
       return false;
     }
     runner = Thread.currentThread();
@@ -80,24 +129,6 @@ public final class AsyncCall<T extends @Nullable Object> {
     if (runner != null) {
       threads.interrupt(runner);
       runner = null;
-    }
-  }
-
-  /** Closes what the application will never see, because the future was already done. */
-  private static void release(@Nullable Object result) {
-    try {
-      switch (result) {
-        case Optional<?> optional -> optional.ifPresent(AsyncCall::release);
-        case List<?> list -> list.forEach(AsyncCall::release);
-        case Delivery<?> delivery -> delivery.redeliverAfter(Duration.ZERO);
-        case Hold hold -> hold.close();
-        case Subscription subscription -> subscription.close();
-        case Registration<?> registration -> registration.close();
-        case LeaderElection election -> election.close();
-        case null, default -> {}
-      }
-    } catch (LockLostException lost) {
-      // Nothing relied on the hold.
     }
   }
 }

@@ -1,0 +1,102 @@
+package dev.balsa.internal.threads;
+
+import dev.balsa.exception.LockLostException;
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.recipes.Delivery;
+import dev.balsa.recipes.Hold;
+import dev.balsa.recipes.LeaderElection;
+import dev.balsa.recipes.NearCache;
+import dev.balsa.recipes.Registration;
+import dev.balsa.recipes.Subscription;
+import java.lang.reflect.RecordComponent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives back what the result of an {@link AsyncCall} contains, if the application will never see
+ * it. Only the thread of the call uses it.
+ */
+public final class UnreceivedResult {
+  private static final System.Logger LOGGER = AsyncLogger.of(UnreceivedResult.class);
+
+  /** Adds an element to the structure from which it was removed. */
+  @FunctionalInterface
+  public interface PutBack<T> {
+    void accept(T element) throws InterruptedException;
+  }
+
+  /** The elements that the call has removed. The keys are weak, because it may consume forever. */
+  private final Map<Object, PutBack<Object>> removed = new WeakHashMap<>();
+
+  private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  @SuppressWarnings("unchecked") // It is applied only to objects that are equal to the element.
+  <T> void onRemoved(T element, PutBack<T> putBack) {
+    // A put alone would keep an equal earlier key, which may be collected first.
+    removed.remove(element);
+    removed.put(element, (PutBack<Object>) putBack);
+  }
+
+  /** Closes or puts back an object, or else its parts. A failure affects no other part. */
+  void release(@Nullable Object result) {
+    try {
+      switch (result) {
+        case null -> {}
+        case Delivery<?> delivery -> delivery.redeliverAfter(Duration.ZERO);
+        case Hold hold -> hold.close();
+        case Subscription subscription -> subscription.close();
+        case Registration<?> registration -> registration.close();
+        case LeaderElection election -> election.close();
+        case NearCache<?, ?> cache -> cache.close();
+        // The parts of a view such as asMap() are in the cluster.
+        case Object own when own.getClass().getName().startsWith("dev.balsa.internal.") -> {}
+        case Object element when !removed.isEmpty() && removed.containsKey(element) ->
+            Objects.requireNonNull(removed.get(element)).accept(element);
+        default -> {
+          if (visited.add(result)) {
+            parts(result).forEach(this::release);
+          }
+        }
+      }
+    } catch (LockLostException lost) {
+      // Nothing relied on the hold.
+    } catch (InterruptedException | ReflectiveOperationException | RuntimeException failure) {
+      LOGGER.log(
+          System.Logger.Level.WARNING, "cannot give back the result of a canceled call", failure);
+    }
+  }
+
+  private static Collection<?> parts(Object container) throws ReflectiveOperationException {
+    return switch (container) {
+      case Optional<?> optional -> optional.stream().toList();
+      case Collection<?> collection -> collection;
+      case Map<?, ?> map -> List.of(map.keySet(), map.values());
+      case Map.Entry<?, ?> entry -> Arrays.asList(entry.getKey(), entry.getValue());
+      case Object[] array -> Arrays.asList(array);
+      case Record record -> components(record);
+      default -> List.of();
+    };
+  }
+
+  private static List<@Nullable Object> components(Record record)
+      throws ReflectiveOperationException {
+    List<@Nullable Object> values = new ArrayList<>();
+    for (RecordComponent component : record.getClass().getRecordComponents()) {
+      if (component.getAccessor().trySetAccessible()) {
+        values.add(component.getAccessor().invoke(record));
+      }
+    }
+    return values;
+  }
+}
