@@ -121,7 +121,7 @@ interface UnusualValuesContract extends Deployment {
         old -> {
           countAttempt(attempts);
           if (attempts.get() % 2 == 1) {
-            other.put("a", kind.sum(old, kind.of(10)));
+            CompletableFuture.runAsync(() -> other.put("a", kind.sum(old, kind.of(10)))).join();
           }
           return kind.sum(old, kind.of(1));
         };

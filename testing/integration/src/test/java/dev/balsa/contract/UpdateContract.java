@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
@@ -28,7 +29,7 @@ interface UpdateContract extends Deployment {
     UnaryOperator<Integer> increment =
         old -> {
           if (conflicts.getAndSet(false)) {
-            other.put("a", old + 10);
+            CompletableFuture.runAsync(() -> other.put("a", old + 10)).join();
           }
           return old + 1;
         };
