@@ -212,7 +212,14 @@ class ConcurrencyContractsTest {
           List.of(
               one.async(one.lock("l")::acquire), one.async(one.queue("q", String.class)::receive));
       cluster.advance(Duration.ofNanos(1000L * micros));
-      calls.stream().filter(call -> !call.cancel(true)).forEach(call -> call.join().close());
+      for (var call : calls.stream().filter(each -> !each.cancel(true)).toList()) {
+        if (call.join() instanceof Delivery<?> delivery) {
+          // Closing it would delay the element.
+          delivery.redeliverAfter(Duration.ZERO);
+        } else {
+          call.join().close();
+        }
+      }
       assertThat(keys()).containsExactly("/queue/q/ready/0000000000000001");
     }
   }
