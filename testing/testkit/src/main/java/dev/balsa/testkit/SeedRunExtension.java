@@ -14,6 +14,18 @@ final class SeedRunExtension implements ParameterResolver {
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext test) {
     SeedTest wanted = test.getRequiredTestMethod().getAnnotation(SeedTest.class);
-    return new SeedRun(wanted.members(), wanted.seeds(), Long.getLong("balsa.seed", 0));
+    String className = test.getRequiredTestClass().getName();
+    String name =
+        className.substring(className.lastIndexOf('.') + 1)
+            + "#"
+            + test.getRequiredTestMethod().getName();
+    Long only = Long.getLong("balsa.seed");
+    return only != null
+        ? new SeedRun(name, wanted.members(), only, 1)
+        : new SeedRun(
+            name,
+            wanted.members(),
+            Long.getLong("balsa.seeds.from", 1),
+            Integer.getInteger("balsa.seeds", wanted.seeds()));
   }
 }
