@@ -313,8 +313,10 @@ public interface Balsa extends AutoCloseable {
    * writes, which are committed atomically when it returns. If it throws, nothing is written.
    *
    * <p>The body runs again if a key that it read has changed, so it must have no other effects. In
-   * the body, calls on this instance that write outside the transaction, wait, or start a task or
-   * another transaction throw {@link IllegalStateException}.
+   * the body, a call on any instance that reads or writes outside the transaction, waits, or starts
+   * or ends something, such as a listener or a hold, throws {@link IllegalStateException}. The
+   * exception is {@link IdGenerator#next}, for which a retry only skips IDs. The same rule applies
+   * to the function of {@code compute}.
    *
    * <p>By default, a transaction that writes can read 128 keys and write 128 keys, or 127 with
    * etcd. See {@link MemberBuilder#maxTxnOps}.
@@ -377,8 +379,14 @@ public interface Balsa extends AutoCloseable {
    * <p>The code is interrupted if the returned future is canceled with {@code cancel(true)}, or is
    * completed from outside, as by {@code orTimeout}. If it still returns a {@link
    * dev.balsa.recipes.Hold}, a {@link Subscription}, a {@link dev.balsa.recipes.Registration} or a
-   * {@link LeaderElection}, alone or in an {@code Optional} or {@code List}, that object is closed.
-   * Canceling a dependent stage has no effect on the code.
+   * {@link LeaderElection}, that object is closed. If it returns an element that it has removed
+   * from a queue or deque outside a transaction, the element is put back: at the tail of the queue,
+   * or at the same end of the deque. This includes objects in an {@code Optional}, collection, map,
+   * array or accessible record. Canceling a dependent stage has no effect on the code.
+   *
+   * <p>The code is also interrupted when this instance stops. The future then fails with a {@link
+   * dev.balsa.exception.RejectedException} in place of an {@code InterruptedException}, or if the
+   * code has not started.
    *
    * @param <R> the type of the result
    * @param call the code to run
@@ -452,8 +460,9 @@ public interface Balsa extends AutoCloseable {
   CompletableFuture<@Nullable Void> terminated();
 
   /**
-   * Stops this member or client. It waits up to the request timeout for asynchronous writes, then
-   * fails the pending requests and releases its resources. A leader transfers leadership first.
+   * Stops this member or client. It interrupts the code of {@link #async}, and waits up to the
+   * request timeout for that code and for asynchronous writes. It then fails the pending requests
+   * and releases its resources. A leader transfers leadership first.
    *
    * <p>Closing never releases a lock, permit, delivery or election that is still held. It grants no
    * new ones, and waits up to the {@linkplain MemberBuilder#leaseTtl lease TTL} for other threads

@@ -31,6 +31,7 @@ import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.AsyncCall;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.recipes.DistributedBarrier;
 import dev.balsa.recipes.DistributedCounter;
@@ -50,7 +51,11 @@ import dev.balsa.recipes.Transaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -66,6 +71,9 @@ public abstract class BalsaInstance implements Balsa {
   protected final RecipeContext recipes;
   private final @Nullable String namespace;
   private final Reachability reachability;
+
+  /** In the order of their start, so that a simulation stops them in a repeatable order. */
+  private final Set<AsyncCall<?>> asyncCalls = Collections.synchronizedSet(new LinkedHashSet<>());
 
   /**
    * Creates an instance without sending a request.
@@ -86,6 +94,7 @@ public abstract class BalsaInstance implements Balsa {
     this.reachability = new Reachability(requests);
     this.recipes =
         new RecipeContext(requests, new SharedLease(requests, leasePrefix, leaseSeconds), address);
+    var unused = backend.stopped().thenRun(this::stopAsyncCalls);
   }
 
   /** Returns the place of a key in the namespace of this instance. */
@@ -237,12 +246,13 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public boolean waitUntilReady(Duration timeout) throws InterruptedException {
+    RetriedCode.check();
     return awaitReady(timeout.isPositive() ? timeout : READY_CHECK_MAX);
   }
 
   @Override
   public Subscription onReachabilityChange(Consumer<Boolean> listener) {
-    requests.rejectWriteInTransaction();
+    RetriedCode.check();
     return reachability.add(this, listener);
   }
 
@@ -256,7 +266,29 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public <R extends @Nullable Object> CompletableFuture<R> async(Callable<R> call) {
-    requests.rejectWriteInTransaction();
-    return AsyncCall.start(requests.threads(), Objects.requireNonNull(call, "call"));
+    RetriedCode.check();
+    AsyncCall<R> created =
+        AsyncCall.create(requests.threads(), Objects.requireNonNull(call, "call"));
+    asyncCalls.add(created);
+    var unused = created.finished().thenRun(() -> asyncCalls.remove(created));
+    if (recipes.lease().isStopped() || requests.backend().stopped().isDone()) {
+      created.stop();
+    }
+    return created.start();
+  }
+
+  /** Ends the recipes and the asynchronous calls, while the backend still serves their cleanup. */
+  protected final void closeCalls() {
+    // Closing the backend must not interrupt the thread that closes it.
+    asyncCalls.removeIf(AsyncCall::isCurrent);
+    recipes.close();
+    stopAsyncCalls().forEach(call -> requests.track(call.finished()));
+    requests.awaitAsyncWrites();
+  }
+
+  private List<AsyncCall<?>> stopAsyncCalls() {
+    List<AsyncCall<?>> running = List.copyOf(asyncCalls);
+    running.forEach(AsyncCall::stop);
+    return running;
   }
 }

@@ -5,8 +5,8 @@ import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.internal.threads.Uninterruptibly;
 import dev.balsa.node.sessions.SessionTicker;
-import java.time.Instant;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -132,6 +132,28 @@ final class SimulatedThreads implements ApplicationThreads {
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
       return new SimulatedFuture<>();
+    }
+
+    @Override
+    public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
+      return unlessDone(unit.toNanos(timeout), () -> completeExceptionally(new TimeoutException()));
+    }
+
+    @Override
+    public CompletableFuture<T> completeOnTimeout(T value, long timeout, TimeUnit unit) {
+      return unlessDone(unit.toNanos(timeout), () -> complete(value));
+    }
+
+    /** Runs the action on a thread of the process, because dependent stages may block. */
+    private CompletableFuture<T> unlessDone(long nanos, Runnable action) {
+      scheduler.later(
+          Math.clamp(nanos, 0, Long.MAX_VALUE / 2),
+          () -> {
+            if (!isDone() && member.isAlive()) {
+              start("balsa-timeout", action);
+            }
+          });
+      return this;
     }
 
     @Override

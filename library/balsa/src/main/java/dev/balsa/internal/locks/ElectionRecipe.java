@@ -7,6 +7,7 @@ import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.threads.Callback;
 import dev.balsa.internal.threads.CallbackList;
 import dev.balsa.internal.threads.LeaderCallbacks;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.internal.threads.SerialTask;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.KeyValue;
@@ -81,7 +82,7 @@ public final class ElectionRecipe implements LeaderElection {
   @Override
   public synchronized LeaderElection campaign(String value) {
     Objects.requireNonNull(value, "value");
-    context.requests().rejectWriteInTransaction();
+    RetriedCode.check();
     if (this.value != null) {
       throw new IllegalStateException("already campaigning in " + this);
     }
@@ -119,6 +120,7 @@ public final class ElectionRecipe implements LeaderElection {
 
   @Override
   public Subscription onLeader(Consumer<Hold> listener) {
+    RetriedCode.check();
     Objects.requireNonNull(listener, "listener");
     endWithInstance();
     return callbacks.onLeader(token -> {
@@ -141,12 +143,14 @@ public final class ElectionRecipe implements LeaderElection {
 
   @Override
   public Subscription onFollower(LongConsumer listener) {
+    RetriedCode.check();
     endWithInstance();
     return callbacks.onFollower(listener);
   }
 
   @Override
   public synchronized Subscription onLeaderChange(Consumer<Optional<String>> listener) {
+    RetriedCode.check();
     begin();
     Callback<Consumer<Optional<String>>> callback = observers.add(listener);
     WaitQueue observed = WaitQueue.open(context, WaitQueue.Kind.EXCLUSIVE, prefix);
@@ -194,7 +198,7 @@ public final class ElectionRecipe implements LeaderElection {
 
   @Override
   public @Nullable Hold waitUntilLeader(Duration timeout) throws InterruptedException {
-    context.rejectInTransaction();
+    RetriedCode.check();
     Retries.throwIfInterrupted();
     if (value == null) {
       throw new IllegalStateException("not campaigning in " + this + "; call campaign() first");
@@ -224,6 +228,7 @@ public final class ElectionRecipe implements LeaderElection {
 
   @Override
   public void resign() {
+    RetriedCode.check();
     callbacks.leads(0);
     if (!callbacks.isCallbackThread()) {
       callbacks.interruptOnLeader();
@@ -233,6 +238,7 @@ public final class ElectionRecipe implements LeaderElection {
 
   @Override
   public void close() {
+    RetriedCode.check();
     leave();
     callbacks.close();
     LeasedKey own = candidacy;

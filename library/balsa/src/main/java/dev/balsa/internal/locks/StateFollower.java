@@ -6,6 +6,7 @@ import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Callback;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.internal.threads.SerialTask;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
@@ -75,9 +76,7 @@ public final class StateFollower<E, S> {
       Function<KeyValue, E> decoder,
       States<E, S> states,
       Consumer<S> listener) {
-    if (context.requests().isInTransaction()) {
-      throw new IllegalStateException("cannot follow within a transaction, which may be retried");
-    }
+    RetriedCode.check();
     context.lease().requireOpen();
     var follower = new StateFollower<>(context, range, decoder, states, listener);
     follower.callback.whenEnded(follower.changes::close);

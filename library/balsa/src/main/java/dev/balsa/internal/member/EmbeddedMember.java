@@ -16,6 +16,7 @@ import dev.balsa.internal.requests.RequestObservers;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.LeaderCallbacks;
 import dev.balsa.internal.threads.RealThreads;
+import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.kv.Store;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.backup.LogBackup;
@@ -59,7 +60,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   private final LocalBackend backend;
   private final MembershipChanges changes;
   private final RequestObservers observers;
-  private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<>();
+  private final CompletableFuture<@Nullable Void> terminated = requests.threads().future();
 
   private EmbeddedMember(
       MemberConfig cluster,
@@ -244,16 +245,19 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
 
   @Override
   public Subscription onRaftLeader(LongConsumer callback) {
+    RetriedCode.check();
     return leadership.onLeader(callback);
   }
 
   @Override
   public Subscription onRaftFollower(LongConsumer callback) {
+    RetriedCode.check();
     return leadership.onFollower(callback);
   }
 
   @Override
   public boolean waitUntilLeader(Duration timeout) throws InterruptedException {
+    RetriedCode.check();
     return leadership.await(timeout);
   }
 
@@ -352,6 +356,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
 
   @Override
   public void backUp(Path destination) throws IOException {
+    RetriedCode.check();
     Objects.requireNonNull(destination, "destination");
     Path directory = cluster.directory();
     if (directory == null || !(member instanceof MemberAssembly)) {
@@ -380,6 +385,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
 
   @Override
   public Subscription observe(RequestObserver observer) {
+    RetriedCode.check();
     return observers.add(observer);
   }
 
@@ -437,9 +443,9 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
 
   @Override
   public void close() {
+    RetriedCode.check();
     leadership.close();
-    recipes.close();
-    requests.awaitAsyncWrites();
+    closeCalls();
     backend.close();
     member.close();
     observers.stop();

@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -207,10 +208,19 @@ class GuideSeedsTest {
     void lock() throws InterruptedException {
       // recipes/lock.md
       DistributedLock lock = balsa.lock("export");
+      Thread worker = Thread.currentThread();
+      AtomicBoolean isLost = new AtomicBoolean();
       try (Hold hold = lock.tryAcquire(Duration.ofSeconds(5))) {
         if (hold != null) {
-          hold.onLost(Thread.currentThread()::interrupt);
+          hold.onLost(() -> {
+            isLost.set(true);
+            worker.interrupt();
+          });
           export(hold.token());
+        }
+      } finally {
+        if (isLost.get()) {
+          Thread.interrupted(); // clears the interrupt, so that it does not reach the next task
         }
       }
 
