@@ -11,6 +11,7 @@ import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedValue;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
+import dev.balsa.recipes.Registration;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
@@ -49,6 +50,7 @@ class ApplicationThreadsTest {
           DistributedDeque.class,
           DistributedCounter.class,
           Subscription.class,
+          Registration.class,
           DistributedMachine.class);
 
   @TempDir Path root;
@@ -80,10 +82,12 @@ class ApplicationThreadsTest {
   private Map<String, CompletableFuture<?>> callEverything(Balsa balsa) throws Exception {
     // Listening from a revision needs no quorum, and closing completes the future.
     Subscription subscription = balsa.map("map", Integer.class).listen(0, change -> {});
+    Registration<Integer> registration = balsa.map("live", Integer.class).register("a", 1);
     List<Object> targets =
         List.of(
             balsa,
             subscription,
+            registration,
             balsa.value("value", Integer.class),
             balsa.map("map", Codec.text(Integer.class), Codec.json(Integer.class)),
             balsa.deque("deque", Integer.class),
@@ -98,6 +102,7 @@ class ApplicationThreadsTest {
       }
     }
     subscription.close();
+    registration.close();
     return responses;
   }
 

@@ -11,13 +11,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Chooses when and where the faults of an {@link ApplicationRun} strike, and for how long. */
 final class ApplicationFaults {
   private static final int CALM_MILLIS_MAX = 3_000;
   private static final int WAITS_MAX = 8;
-  private static final String INTERNAL = "dev.balsa.internal.";
+  private static final Pattern NOT_APPLICATION =
+      Pattern.compile("java\\.|dev\\.balsa\\.(internal\\.|testkit\\.[^.]+$)");
   private static final StackWalker STACK = StackWalker.getInstance();
 
   /** A request takes a few milliseconds, and the fault may strike at any point on its way. */
@@ -61,11 +63,10 @@ final class ApplicationFaults {
     }
   }
 
+  /** Returns the innermost frame of the application, unless the thread is one of the library's. */
   private static Optional<String> callSite(Stream<StackFrame> frames) {
     return frames
-        .dropWhile(frame -> !frame.getClassName().startsWith(INTERNAL))
-        .filter(frame -> !frame.getClassName().startsWith(INTERNAL))
-        .filter(frame -> !frame.getClassName().startsWith("java."))
+        .filter(frame -> !NOT_APPLICATION.matcher(frame.getClassName()).lookingAt())
         .findFirst()
         .map(frame -> frame.getClassName() + frame.getMethodName() + frame.getByteCodeIndex());
   }

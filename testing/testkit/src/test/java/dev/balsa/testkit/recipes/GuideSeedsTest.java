@@ -687,7 +687,15 @@ class GuideSeedsTest {
         (guide, app) -> {
           List<Instant> puts = new ArrayList<>();
           AtomicInteger taken = new AtomicInteger();
+          // A process that dies in take() loses its reminder, which another one would wait for.
+          guide.produce((balsa, name) -> {
+            puts.add(balsa.clock().instant());
+            balsa.queue("reminders", String.class).put("call Bob", ofSeconds(20));
+          });
           guide.repeat((balsa, name) -> {
+            if (guide.recovered.contains(name)) {
+              return; // Instances compete, so a faster one would always get the next reminder.
+            }
             puts.add(balsa.clock().instant());
             // recipes/queue.md
             DistributedQueue<String> reminders = balsa.queue("reminders", String.class);

@@ -1,24 +1,17 @@
 package dev.balsa.testkit.recipes;
 
-import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.BalsaMember;
 import dev.balsa.recipes.Delivery;
-import dev.balsa.recipes.DistributedBarrier;
-import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedQueue;
-import dev.balsa.recipes.DistributedReadWriteLock;
-import dev.balsa.recipes.DistributedSemaphore;
 import dev.balsa.recipes.DistributedSet;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
-import dev.balsa.recipes.MapChange;
 import dev.balsa.recipes.Registration;
-import dev.balsa.recipes.Subscription;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.io.IOException;
@@ -26,17 +19,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The examples in docs/library/recipes. Each page shows the lines between two marker comments. */
+/**
+ * Checks the results that docs/library/recipes states for its examples on a healthy cluster. {@link
+ * GuideSeedsTest} runs all examples under faults.
+ */
 @BalsaTest
 class RecipePagesTest {
   private final List<String> done = new ArrayList<>();
@@ -56,7 +47,7 @@ class RecipePagesTest {
             .matcher(source)
             .results()
             .toList();
-    assertThat(examples).hasSize(16);
+    assertThat(examples).hasSize(7);
     for (var example : examples) {
       assertThat(Path.of("../../docs/library/recipes", example.group(1)))
           .content()
@@ -71,83 +62,6 @@ class RecipePagesTest {
     assertThat(Path.of("../../etcd/server/src/test/java/dev/balsa/server/LockContender.java"))
         .content()
         .contains(shown);
-  }
-
-  @Test
-  void fencing() throws Exception {
-    // README.md
-    try (Hold hold = balsa.lock("report").acquire()) {
-      export(hold.token()); // the receiver must reject tokens below the greatest that it has seen
-      balsa.runInTransaction(tx -> {
-        tx.require(hold); // the write happens only if the hold exists when it is applied
-        balsa.counter("reports").within(tx).add(1);
-      });
-    }
-    // end
-    assertThat(balsa.counter("reports").get()).isEqualTo(1);
-  }
-
-  private void export(long token) {
-    done.add("export " + (token > 0));
-  }
-
-  @Test
-  void lock() throws Exception {
-    // lock.md
-    DistributedLock lock = balsa.lock("export");
-    Thread worker = Thread.currentThread();
-    AtomicBoolean isLost = new AtomicBoolean();
-    try (Hold hold = lock.tryAcquire(Duration.ofSeconds(5))) {
-      if (hold != null) {
-        hold.onLost(() -> {
-          isLost.set(true);
-          worker.interrupt();
-        });
-        export(hold.token());
-      }
-    } finally {
-      if (isLost.get()) {
-        Thread.interrupted(); // clears the interrupt, so that it does not reach the next task
-      }
-    }
-
-    lock.lock(); // or use it like any other java.util.concurrent.locks.Lock
-    try {
-      export(lock.current().token());
-    } finally {
-      lock.unlock();
-    }
-    // end
-    assertThat(done).containsExactly("export true", "export true");
-  }
-
-  private void migrate(long token) {
-    done.add("migrate " + (token > 0));
-  }
-
-  @Test
-  void readWriteLock() throws Exception {
-    // read-write-lock.md
-    DistributedReadWriteLock schema = balsa.readWriteLock("schema");
-    try (Hold shared = schema.readLock().acquire()) {
-      export(shared.token()); // concurrently with other exports
-    }
-    try (Hold alone = schema.writeLock().acquire()) {
-      migrate(alone.token());
-    }
-    // end
-    assertThat(done).containsExactly("export true", "migrate true");
-  }
-
-  @Test
-  void semaphore() throws Exception {
-    // semaphore.md
-    DistributedSemaphore exports = balsa.semaphore("exports", 3);
-    try (Hold permit = exports.acquire(1)) {
-      export(permit.token()); // at most three in the whole cluster
-    }
-    // end
-    assertThat(exports.available()).isEqualTo(3);
   }
 
   private void startScheduler(Hold hold) {
@@ -192,35 +106,6 @@ class RecipePagesTest {
     cluster.kill(1);
     cluster.advance(ofSeconds(20));
     assertThat(seen.all()).isEmpty();
-  }
-
-  @Test
-  void follow(TestCluster cluster) {
-    // follow.md
-    AtomicReference<Map<String, String>> addresses = new AtomicReference<>(Map.of());
-    Subscription subscription = balsa.map("services", String.class).follow(addresses::set);
-    // end
-    // follow.md
-    AtomicInteger limit = new AtomicInteger(100);
-    balsa.value("limit", Integer.class).follow(value -> limit.set(value.orElse(100)));
-    // end
-    cluster.member(2).map("services", String.class).register("billing-1", "10.0.0.7:8080");
-    cluster.member(2).value("limit", Integer.class).set(5);
-    cluster.advance(ofSeconds(1));
-    subscription.close();
-    assertThat(addresses).hasValue(Map.of("billing-1", "10.0.0.7:8080"));
-    assertThat(limit).hasValue(5);
-  }
-
-  @Test
-  void barrier(TestCluster cluster) throws Exception {
-    var other =
-        cluster.member(2).async(() -> cluster.member(2).barrier("step", 2).await(ofMinutes(1)));
-    // barrier.md
-    DistributedBarrier step = balsa.barrier("step", 2);
-    long round = step.await(Duration.ofMinutes(1)); // returns when a second party waits, too
-    // end
-    assertThat(other.join()).isEqualTo(round);
   }
 
   @Test
@@ -296,38 +181,5 @@ class RecipePagesTest {
     // end
     cluster.advance(ofSeconds(32));
     assertThat(codes.get("ann")).isNull();
-  }
-
-  @Test
-  void listeners(TestCluster cluster) {
-    Map<String, Long> index = new HashMap<>();
-    // listeners.md
-    DistributedMap<String, Long> prices = balsa.map("prices", Long.class);
-    Subscription subscription =
-        prices.listen(change -> {
-          switch (change) {
-            case MapChange.Put<String, Long> put -> index.put(put.key(), put.value());
-            case MapChange.Remove<String, Long> remove -> index.remove(remove.key());
-            case MapChange.Gap<String, Long> gap -> {
-              index.clear();
-              index.putAll(prices.all());
-            }
-          }
-        });
-    // end
-    prices.put("tea", 3L);
-    cluster.advance(ofSeconds(1));
-    subscription.close();
-    assertThat(index).containsEntry("tea", 3L);
-  }
-
-  @Test
-  void nearCache() {
-    // near-cache.md
-    var prices = balsa.map("prices", Long.class).near(Duration.ofSeconds(1)); // keep this object
-    prices.put("tea", 3L);
-    Long price = prices.get("tea");
-    // end
-    assertThat(price).isEqualTo(3);
   }
 }
