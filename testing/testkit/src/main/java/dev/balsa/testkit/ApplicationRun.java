@@ -32,7 +32,7 @@ public final class ApplicationRun {
   private static final Duration AFTERMATH = Duration.ofSeconds(3);
   private static final Duration RECOVERY_MAX = Duration.ofMinutes(5);
 
-  private record Process(Host.Kind kind, Application application) {}
+  private record ProcessPlan(Host.Kind kind, Application application) {}
 
   private record Property(String text, Predicate<Balsa> holds) {}
 
@@ -40,7 +40,7 @@ public final class ApplicationRun {
   private final long seed;
   private final SplittableRandom faultRandom;
   private final SplittableRandom applicationRandom;
-  private final List<Process> processes = new ArrayList<>();
+  private final List<ProcessPlan> processes = new ArrayList<>();
   private final List<Property> localInvariants = new ArrayList<>();
   private final List<Property> storedInvariants = new ArrayList<>();
   private final List<Property> goals = new ArrayList<>();
@@ -97,7 +97,7 @@ public final class ApplicationRun {
       throw new IllegalArgumentException("the number of processes must be positive, not " + number);
     }
     for (int i = 0; i < number; i++) {
-      processes.add(new Process(kind, Objects.requireNonNull(application, "application")));
+      processes.add(new ProcessPlan(kind, Objects.requireNonNull(application, "application")));
     }
     return this;
   }
@@ -201,13 +201,13 @@ public final class ApplicationRun {
   private List<Host> hosts(TestCluster cluster, Timeline timeline) {
     timeline.follow(cluster);
     List<Host> hosts = new ArrayList<>();
-    List<Process> embedding =
+    List<ProcessPlan> embedding =
         processes.stream().filter(each -> each.kind() == Host.Kind.MEMBER).toList();
     for (int id = 1; id <= members; id++) {
       Application application = id <= embedding.size() ? embedding.get(id - 1).application() : null;
       hosts.add(new Host(cluster, Host.Kind.MEMBER, id, application));
     }
-    for (Process each : processes) {
+    for (ProcessPlan each : processes) {
       if (each.kind() != Host.Kind.MEMBER) {
         hosts.add(new Host(cluster, each.kind(), hosts.size() + 1 - members, each.application()));
       }

@@ -130,17 +130,19 @@ public record MemberAssembly(
           RealThreads.forCaller(),
           opened.isBlank());
     } catch (UncheckedIOException e) {
-      String what = String.valueOf(e.getMessage());
-      if (e.getCause() instanceof CertificateFilesException) {
-        throw new BalsaStartException(
-            Kind.INVALID_CERTIFICATES, "Member " + member + " cannot start: " + what, e);
-      }
-      Kind kind =
-          e.getCause() instanceof AddressInUseException
-              ? Kind.ADDRESS_IN_USE
-              : Kind.ADDRESS_UNUSABLE;
-      throw new BalsaStartException(kind, "Member " + member + " cannot listen: " + what, e);
+      throw networkFailure(member, e);
     }
+  }
+
+  private static BalsaStartException networkFailure(long member, UncheckedIOException e) {
+    String what = String.valueOf(e.getMessage());
+    if (e.getCause() instanceof CertificateFilesException) {
+      return new BalsaStartException(
+          Kind.INVALID_CERTIFICATES, "Member " + member + " cannot start: " + what, e);
+    }
+    Kind kind =
+        e.getCause() instanceof AddressInUseException ? Kind.ADDRESS_IN_USE : Kind.ADDRESS_UNUSABLE;
+    return new BalsaStartException(kind, "Member " + member + " cannot listen: " + what, e);
   }
 
   /** An embedded member logs its number. A server logs its ID, from which its etcd ID derives. */

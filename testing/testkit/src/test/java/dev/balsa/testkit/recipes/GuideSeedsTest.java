@@ -54,7 +54,14 @@ import java.util.stream.IntStream;
  * more seeds with {@code -Dbalsa.seeds=1000}.
  */
 @FaultsTest
-@SuppressWarnings({"try", "UnusedVariable"}) // The examples name what the text refers to.
+// The examples are verbatim: they name what the text refers to, and declare their own types.
+@SuppressWarnings({
+  "try",
+  "UnusedVariable",
+  "ModifiedButNotUsed",
+  "SameNameButDifferent",
+  "ClassCanBeStatic"
+})
 class GuideSeedsTest {
   private static final int SEEDS = 3;
 
