@@ -53,7 +53,7 @@ final class Host {
     Application main = application;
     if (main != null) {
       Balsa balsa = isMember() ? cluster.member(number) : Objects.requireNonNull(client);
-      cluster.scheduler().start(process(), "main", () -> run(main, balsa));
+      cluster.scheduler().start(process(), "main of " + this, () -> run(main, balsa));
     }
   }
 

@@ -19,11 +19,17 @@ final class SimulatedThreads implements ApplicationThreads {
   /** The wall-clock time at which every simulation starts. */
   private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
 
+  /** A process that reads the same time more often than this is waiting for it to change. */
+  private static final int CLOCK_READS_MAX = 10_000_000;
+
   private final ThreadScheduler scheduler;
   private final SimulatedProcess member;
 
   /** The wall clock is right when the process starts, and then drifts with its monotonic clock. */
   private final long wallOffsetNanos;
+
+  private long lastReadNanos;
+  private int clockReads;
 
   SimulatedThreads(ThreadScheduler scheduler, SimulatedProcess member) {
     this.scheduler = scheduler;
@@ -37,12 +43,31 @@ final class SimulatedThreads implements ApplicationThreads {
 
   @Override
   public long nanos() {
+    scheduler.checkCaller(member); // a request reads the clock before it touches the simulation
     return member.clockNanos();
   }
 
   @Override
   public long wallMillis() {
-    return START.plusNanos(nanos() + wallOffsetNanos).toEpochMilli();
+    long nowNanos = nanos();
+    clockReads = nowNanos == lastReadNanos ? clockReads + 1 : 0;
+    lastReadNanos = nowNanos;
+    if (clockReads > CLOCK_READS_MAX) {
+      scheduler.fail(
+          new AssertionError(
+              member.name()
+                  + " reads the clock in a loop, where no simulated time passes; call balsa.sleep in it"));
+      scheduler.throwFailure();
+      throw new ThreadScheduler.Ended();
+    }
+    return START.plusNanos(nowNanos + wallOffsetNanos).toEpochMilli();
+  }
+
+  @Override
+  public void onFailedAssertion(AssertionError failure) {
+    if (scheduler.isSupervised()) {
+      scheduler.fail(new AssertionError(member.name() + " failed with " + failure, failure));
+    }
   }
 
   @Override

@@ -56,10 +56,23 @@ final class ThreadScheduler {
   private record Owner(ThreadScheduler scheduler, SimulatedProcess process) {}
 
   private record Supervisor(
-      BiConsumer<SimulatedProcess, String> output, Consumer<SimulatedProcess> onWait) {}
+      Thread test,
+      BiConsumer<SimulatedProcess, String> output,
+      Consumer<SimulatedProcess> onWait) {}
 
   /** The process that owns the current thread, or null for test threads. */
-  private static final ThreadLocal<@Nullable Owner> OWNER = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable Owner> OWNER =
+      new InheritableThreadLocal<>() {
+        // A new thread fails the test only if it calls Balsa, because a logger may start one.
+        @Override
+        protected @Nullable Owner childValue(@Nullable Owner parent) {
+          Consumer<String> output = output();
+          if (output != null) {
+            output.accept("(creates a thread that runs outside the simulation; use balsa.async)");
+          }
+          return null;
+        }
+      };
 
   private final World world;
   private final SplittableRandom ids = new SplittableRandom(1);
@@ -89,7 +102,7 @@ final class ThreadScheduler {
    * @param onWait is called by a thread that is about to wait or to end; it must not wait itself
    */
   void supervise(BiConsumer<SimulatedProcess, String> output, Consumer<SimulatedProcess> onWait) {
-    supervisor = new Supervisor(output, onWait);
+    supervisor = new Supervisor(Thread.currentThread(), output, onWait);
   }
 
   /** Returns the receiver of the calling thread's output, or null if it is not supervised. */
@@ -113,6 +126,22 @@ final class ThreadScheduler {
     }
   }
 
+  /** Fails a supervised run if a process has started the calling thread itself. */
+  void checkCaller(SimulatedProcess process) {
+    Supervisor present = supervisor;
+    if (present != null && !isOwn() && !present.test().equals(Thread.currentThread())) {
+      fail(
+          new AssertionError(
+              process.name()
+                  + " calls Balsa on a thread outside the simulation; start it with balsa.async"));
+      throw new Ended();
+    }
+  }
+
+  boolean isSupervised() {
+    return supervisor != null;
+  }
+
   private boolean isAbandoned(@Nullable SimulatedProcess process) {
     return supervisor != null && process != null && !process.isAlive() && !isOver;
   }
@@ -125,6 +154,9 @@ final class ThreadScheduler {
    */
   boolean await(@Nullable SimulatedProcess member, CompletableFuture<?> future, long nanos)
       throws InterruptedException {
+    if (member != null) {
+      checkCaller(member);
+    }
     if (!future.isDone()) {
       beforeWait();
     }
@@ -271,7 +303,11 @@ final class ThreadScheduler {
   /** Starts a thread, which is scheduled after the threads that are already runnable. */
   Thread start(SimulatedProcess member, String name, Runnable task) {
     ApplicationThread made = new ApplicationThread(member);
-    Thread thread = Thread.ofVirtual().name(name).unstarted(() -> run(member, made, task));
+    Thread thread =
+        Thread.ofVirtual()
+            .name(name)
+            .inheritInheritableThreadLocals(false)
+            .unstarted(() -> run(member, made, task));
     made.of(thread);
     synchronized (this) {
       if (!isOver && !isAbandoned(member)) {

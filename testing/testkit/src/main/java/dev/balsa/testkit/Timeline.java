@@ -43,6 +43,12 @@ final class Timeline {
   /** Returns the lines, and a last one with the time of the failure. */
   synchronized String untilFailure() {
     fault("the test fails");
+    if (outputLines > OUTPUT_LINES_MAX) {
+      lines.addFirst(
+          new Line(
+              "(the first " + (outputLines - OUTPUT_LINES_MAX) + " lines of output are omitted)",
+              false));
+    }
     return lines.stream().map(Line::text).collect(Collectors.joining(System.lineSeparator()));
   }
 }

@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.fail;
 
 import dev.balsa.Balsa;
 import dev.balsa.exception.RequestFailedException;
@@ -157,7 +158,8 @@ class ApplicationRunTest {
   void threadThatWaitsOutsideFailsWithItsStack(Application waiting) {
     Throwable failure = failureOf(app -> app.clients(1, waiting));
     assertThat(failure)
-        .hasMessageFindingMatch("thread \"main\" (sleeps|waits) at .*ApplicationRunTest.java:\\d+")
+        .hasMessageFindingMatch(
+            "thread \"main of client 1\" (sleeps|waits) at .*ApplicationRunTest.java:\\d+")
         .hasMessageContaining("balsa.sleep")
         .rootCause()
         .hasStackTraceContaining("lambda$waitsOutside");
@@ -181,6 +183,53 @@ class ApplicationRunTest {
     TestCluster cluster = new TestCluster(1, 1);
     assertThatThrownBy(() -> Thread.sleep(ofHours(1))).isInstanceOf(InterruptedException.class);
     assertThatThrownBy(cluster::close).hasMessageContaining("cluster.advance(duration)");
+  }
+
+  @Test
+  void loopThatWaitsForTheClockFails() {
+    Application spinning =
+        balsa -> {
+          Instant end = balsa.clock().instant().plusSeconds(1);
+          while (balsa.clock().instant().isBefore(end)) {
+            Thread.onSpinWait();
+          }
+        };
+    assertThat(failureOf(app -> app.clients(1, spinning)))
+        .hasMessageContaining("client 1 reads the clock in a loop");
+  }
+
+  @Test
+  void callOnThreadOutsideTheSimulationFails() {
+    Application forking =
+        balsa -> {
+          Thread thread = Thread.ofPlatform().start(() -> balsa.counter("c").add(1));
+          while (thread.isAlive()) {
+            Thread.onSpinWait(); // joining it would be reported as a wait
+          }
+        };
+    assertThat(failureOf(app -> app.clients(1, forking)))
+        .hasMessageContaining("client 1 calls Balsa on a thread outside the simulation")
+        .hasMessageContaining("client 1: (creates a thread");
+  }
+
+  static Stream<Named<Application>> failedAssertions() {
+    return Stream.of(
+        Named.of("async", balsa -> balsa.async(() -> fail("planted")).isDone()),
+        Named.of("follow", balsa -> balsa.map("m", Long.class).follow(all -> fail("planted"))),
+        Named.of(
+            "onLeader",
+            balsa -> {
+              var election = balsa.election("e");
+              election.onLeader(hold -> fail("planted"));
+              election.campaign("a");
+            }));
+  }
+
+  @ParameterizedTest
+  @MethodSource("failedAssertions")
+  void assertionOnAnyThreadOfProcessFailsTheTest(Application asserting) {
+    assertThat(failureOf(app -> app.clients(1, asserting).eventually("never", balsa -> false)))
+        .hasMessageContaining("client 1 failed with java.lang.AssertionError: planted");
   }
 
   @Test

@@ -71,6 +71,9 @@ public interface ApplicationThreads extends NanoClock {
     return !thread.isAlive();
   }
 
+  /** Lets the test kit fail a test for an assertion in a callback or an asynchronous call. */
+  default void onFailedAssertion(AssertionError failure) {}
+
   /** Starts a daemon thread that may block, and that the application's threads cannot starve. */
   Thread start(String name, Runnable task);
 

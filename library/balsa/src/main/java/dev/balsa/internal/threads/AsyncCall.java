@@ -100,6 +100,9 @@ public final class AsyncCall<T extends @Nullable Object> {
     try {
       result = call.call();
     } catch (Throwable thrown) {
+      if (thrown instanceof AssertionError assertion) {
+        threads.onFailedAssertion(assertion);
+      }
       end();
       future.completeExceptionally(
           isStopped && thrown instanceof InterruptedException ? closed(thrown) : thrown);

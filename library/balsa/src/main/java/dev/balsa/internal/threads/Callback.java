@@ -53,6 +53,9 @@ public final class Callback<L> implements Subscription {
     }
     try {
       call.accept(current);
+    } catch (AssertionError failure) {
+      threads.onFailedAssertion(failure);
+      throw failure;
     } finally {
       synchronized (this) {
         callers.remove(Thread.currentThread());

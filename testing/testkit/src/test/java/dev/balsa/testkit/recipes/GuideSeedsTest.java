@@ -65,6 +65,9 @@ import java.util.stream.IntStream;
 class GuideSeedsTest {
   private static final int SEEDS = 3;
 
+  /** For the examples whose known mistakes show in only one of 10 to 20 seeds. */
+  private static final int MORE_SEEDS = 20;
+
   @FunctionalInterface
   private interface Step {
     void run() throws Exception;
@@ -138,7 +141,7 @@ class GuideSeedsTest {
       balsa.sleep(ofMillis(app.random().nextInt(1, 1000)));
     }
 
-    /** Unlike an assertion, this also works in a callback. */
+    /** Unlike an assertion, this cannot be caught by an example. */
     void check(boolean holds, String promise) {
       if (!holds) {
         violations.add(promise);
@@ -266,7 +269,7 @@ class GuideSeedsTest {
   }
 
   /** An interrupt that outlives the example hits the sleep after it, which fails the test. */
-  @SeedTest(seeds = SEEDS)
+  @SeedTest(seeds = MORE_SEEDS)
   void lock(SeedRun run) {
     test(
         run,
@@ -512,7 +515,7 @@ class GuideSeedsTest {
     return index;
   }
 
-  @SeedTest(seeds = SEEDS)
+  @SeedTest(seeds = MORE_SEEDS)
   void listeners(SeedRun run) {
     test(
         run,
