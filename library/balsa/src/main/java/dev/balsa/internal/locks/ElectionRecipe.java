@@ -40,6 +40,10 @@ public final class ElectionRecipe implements LeaderElection {
   private final LeaderCallbacks callbacks;
   private final Signal changed;
   private final CallbackList<Consumer<Optional<String>>> observers;
+
+  /** The loss actions of all terms, of which the earlier ones may still be running. */
+  private final CallbackList<Runnable> lossActions;
+
   private volatile @Nullable LeasedKey candidacy;
 
   /** The key of the current or the last term. Unlike a candidacy, it has been granted. */
@@ -68,6 +72,7 @@ public final class ElectionRecipe implements LeaderElection {
             context.threads(),
             thrown -> closeAfter(new IllegalStateException("onFollower keeps failing", thrown)));
     this.observers = new CallbackList<>(context.requests().listeners());
+    this.lossActions = new CallbackList<>(context.lossActions());
     Executor workers = context.requests().workers();
     String name = "the campaign in " + RecipeContext.name(prefix);
     this.changed =
@@ -239,6 +244,11 @@ public final class ElectionRecipe implements LeaderElection {
   @Override
   public void close() {
     RetriedCode.check();
+    leaveAndAwait();
+    lossActions.close();
+  }
+
+  private void leaveAndAwait() {
     leave();
     callbacks.close();
     LeasedKey own = candidacy;
@@ -268,7 +278,7 @@ public final class ElectionRecipe implements LeaderElection {
       isClosed = true;
       isLeftToExpire = callbacks.term() != 0 && !callbacks.hasFollowerListener();
     }
-    close();
+    leaveAndAwait();
     LeasedKey own = candidacy;
     if (own != null && (isLeftToExpire || callbacks.isCallbackThread())) {
       own.adopt();
@@ -361,6 +371,7 @@ public final class ElectionRecipe implements LeaderElection {
 
   private void lead(LeasedKey own) {
     if (own.grant()) {
+      own.lossActions.setParent(lossActions);
       own.whenClosed(() -> {
         callbacks.endAndAwait(own.token());
         changed.raise();

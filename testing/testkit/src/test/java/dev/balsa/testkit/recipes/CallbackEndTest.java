@@ -115,6 +115,25 @@ class CallbackEndTest {
     assertThat(events).containsExactly("started", "returned");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void closingAnElectionEndsTheActionsOfItsLostTerm(boolean isRunning) throws Exception {
+    Balsa client = cluster.client();
+    LeaderElection election = client.election("e").campaign();
+    Hold hold = election.waitUntilLeader();
+    cluster.isolate(client);
+    cluster.advance(ofSeconds(11));
+    hold.onLost(callbackOf(ofMillis(500)));
+    if (isRunning) {
+      cluster.advance(ofMillis(1));
+    }
+    election.close();
+    events.add("closed");
+    hold.onLost(callbackOf(ofMillis(1)));
+    cluster.advance(ofSeconds(1));
+    assertThat(events).endsWith("closed");
+  }
+
   /** The kinds of callbacks that may block. */
   enum Kind {
     LOST,
