@@ -82,7 +82,7 @@ final class Reachability {
   }
 
   private synchronized boolean continuesChecking() {
-    if (callbacks.isEmpty()) {
+    if (reporters.isEmpty()) {
       isChecking = false;
       isReachable = null;
     }

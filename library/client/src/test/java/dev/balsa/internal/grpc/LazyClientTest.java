@@ -18,6 +18,7 @@ import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,8 +79,30 @@ class LazyClientTest {
     assertThat(Await.result(client.terminated())).isNull();
   }
 
+  @Test
+  void closingEndsTheChecksAlthoughAListenerIsBlocked() throws Exception {
+    Balsa client = lazy("127.0.0.1:" + Ports.reserve()).connect();
+    CompletableFuture<Boolean> called = new CompletableFuture<>();
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    client.onReachabilityChange(isReachable -> {
+      called.complete(isRunning("balsa-reachability"));
+      released.join();
+    });
+    try {
+      assertThat(Await.result(called)).isTrue();
+      client.close();
+      Await.until("the thread has ended", () -> !isRunning("balsa-reachability"));
+    } finally {
+      released.complete(true);
+    }
+  }
+
   private static boolean isConnecting() {
+    return isRunning("balsa-client-connect");
+  }
+
+  private static boolean isRunning(String name) {
     return Thread.getAllStackTraces().keySet().stream()
-        .anyMatch(thread -> thread.getName().equals("balsa-client-connect"));
+        .anyMatch(thread -> thread.getName().equals(name));
   }
 }
