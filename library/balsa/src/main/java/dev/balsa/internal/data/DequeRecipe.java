@@ -9,8 +9,6 @@ import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.PendingResult;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.StoreRequests;
-import dev.balsa.internal.threads.AsyncCall;
-import dev.balsa.internal.threads.Deadline;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
@@ -21,7 +19,6 @@ import dev.balsa.kv.requests.RangeRequest.SortOrder;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.RangeResponse;
-import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.recipes.LocalRead;
@@ -111,8 +108,10 @@ public final class DequeRecipe<T> implements DistributedDeque<T> {
       List<Compare> conditions = List.of(Compare.unchanged(end.key(), end.modRevision()), isEnd);
       TxnResponse response = attempt(conditions, DeleteRangeRequest.of(end.key()), order);
       if (response.succeeded()) {
-        if (requests instanceof Requests) {
-          AsyncCall.onRemoved(value, element -> putBack(element, order));
+        if (requests instanceof Requests cluster) {
+          boolean isFirst = order == SortOrder.ASCEND;
+          var put = new PutSequentialRequest(isFirst ? frontPrefix : prefix, end.value(), isFirst);
+          Retries.putBackIfUnreceived(cluster, value, codec, put);
         }
         return value;
       }
@@ -125,15 +124,6 @@ public final class DequeRecipe<T> implements DistributedDeque<T> {
     var request = new TxnRequest(conditions, List.of(change), List.of(end(order)));
     // An interrupt must not lose an element that has been removed.
     return requests.write(request, TxnResponse.class).awaitUninterruptibly();
-  }
-
-  private void putBack(T element, SortOrder order) throws InterruptedException {
-    boolean isFirst = order == SortOrder.ASCEND;
-    Bytes value = KeyHandle.encode(codec, element);
-    var request = new PutSequentialRequest(isFirst ? frontPrefix : prefix, value, isFirst);
-    Retries.until(
-        Deadline.never(requests.cluster().threads()),
-        requests.write(request, Response.class)::await);
   }
 
   private @Nullable KeyValue newEnd(TxnResponse failed, long deadlineNanos) {

@@ -1,12 +1,19 @@
 package dev.balsa.internal.locks;
 
+import dev.balsa.codec.Codec;
+import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.Requests;
+import dev.balsa.internal.threads.AsyncCall;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.PutSequentialRequest;
+import dev.balsa.kv.responses.Response;
 import dev.balsa.log.AsyncLogger;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -50,6 +57,24 @@ public final class Retries {
     deadline
         .threads()
         .await(new CompletableFuture<>(), Math.min(PAUSE.toNanos(), deadline.remainingNanos()));
+  }
+
+  /**
+   * Puts a removed element back if it ends up in an asynchronous result that nobody receives.
+   *
+   * @param put adds the stored bytes, which may have fields that the element's class lacks
+   */
+  public static <T> void putBackIfUnreceived(
+      Requests requests, T element, Codec<T> codec, PutSequentialRequest put) {
+    var decoded = new WeakReference<>(element);
+    AsyncCall.onRemoved(
+        element,
+        found -> {
+          // An equal element that was removed earlier may have had other bytes.
+          Bytes value = decoded.refersTo(found) ? put.value() : KeyHandle.encode(codec, found);
+          var request = new PutSequentialRequest(put.prefix(), value, put.descending());
+          until(Deadline.never(requests.threads()), requests.write(request, Response.class)::await);
+        });
   }
 
   /** Throws if the interrupt status is set, as it is after an interrupted request. */

@@ -9,14 +9,12 @@ import dev.balsa.internal.locks.Retries;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.StoreRequests;
-import dev.balsa.internal.threads.AsyncCall;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
-import dev.balsa.kv.responses.Response;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Transaction;
@@ -77,13 +75,9 @@ public final class QueueRecipe<T> implements DistributedQueue<T> {
       return null;
     }
     T value = KeyHandle.decode(codec, element);
-    AsyncCall.onRemoved(value, this::putBack);
+    var put = new PutSequentialRequest(consumer.keys().ready(), element.value());
+    Retries.putBackIfUnreceived(requests.cluster(), value, codec, put);
     return value;
-  }
-
-  private void putBack(T element) throws InterruptedException {
-    var request = new PutSequentialRequest(consumer.keys().ready(), encode(element));
-    Retries.until(consumer.context().noDeadline(), requests.write(request, Response.class)::await);
   }
 
   @Override

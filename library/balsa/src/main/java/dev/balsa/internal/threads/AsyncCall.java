@@ -107,7 +107,7 @@ public final class AsyncCall<T extends @Nullable Object> {
     }
     end();
     if (!future.complete(result)) {
-      unreceived.release(result);
+      unreceived.giveBack(result);
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,7 @@ public final class UnreceivedResult {
   }
 
   /** The elements that the call has removed. The keys are weak, because it may consume forever. */
-  private final Map<Object, PutBack<Object>> removed = new WeakHashMap<>();
+  private Map<Object, PutBack<Object>> removed = new WeakHashMap<>();
 
   private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
 
@@ -48,8 +49,15 @@ public final class UnreceivedResult {
     removed.put(element, (PutBack<Object>) putBack);
   }
 
+  /** Gives back the whole result of the call. */
+  void giveBack(@Nullable Object result) {
+    // The call may have modified its elements, and so their hash codes.
+    removed = new HashMap<>(removed);
+    release(result);
+  }
+
   /** Closes or puts back an object, or else its parts. A failure affects no other part. */
-  void release(@Nullable Object result) {
+  private void release(@Nullable Object result) {
     try {
       switch (result) {
         case null -> {}

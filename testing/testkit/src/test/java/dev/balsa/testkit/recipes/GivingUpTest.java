@@ -1,10 +1,12 @@
 package dev.balsa.testkit.recipes;
 
 import static java.time.Duration.ofSeconds;
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import dev.balsa.Balsa;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
@@ -201,6 +203,40 @@ class GivingUpTest {
       }
     }
     assertThat(violations).as("seed %s", SEED).isEmpty();
+  }
+
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  record Order(List<String> notes) {}
+
+  record NewerOrder(List<String> notes, String address) {}
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void elementsArePutBackAsTheyWereStored(boolean isModified) throws Exception {
+    try (TestCluster cluster = start()) {
+      Balsa balsa = cluster.member(1);
+      var queued = new NewerOrder(List.of("queued"), "Oslo");
+      var pushed = new NewerOrder(List.of("pushed"), "Rome");
+      balsa.queue("q", NewerOrder.class).put(queued);
+      balsa.deque("d", NewerOrder.class).addLast(pushed);
+      var future =
+          balsa.async(() -> {
+            List<Order> orders =
+                List.of(
+                    balsa.queue("q", Order.class).take(),
+                    requireNonNull(balsa.deque("d", Order.class).pollFirst()));
+            if (isModified) {
+              orders.forEach(order -> order.notes().add("seen"));
+            }
+            balsa.sleep(ofSeconds(2));
+            return orders;
+          });
+      cluster.advance(ofSeconds(1));
+      assertThat(future.cancel(false)).isTrue();
+      cluster.advance(ofSeconds(3));
+      assertThat(balsa.queue("q", NewerOrder.class).poll(Duration.ZERO)).isEqualTo(queued);
+      assertThat(balsa.deque("d", NewerOrder.class).pollFirst()).isEqualTo(pushed);
+    }
   }
 
   private static long duration(TestCluster cluster, Balsa balsa, Case each, String name)
