@@ -115,6 +115,7 @@ final class ExportsTest {
                 method.getRawParameterTypes().stream()
                     .anyMatch(type -> type.isEquivalentTo(Duration.class)))
             .filter(method -> method.getThrowsClause().containsType(InterruptedException.class))
+            .filter(method -> !method.getName().equals("sleep")) // its duration is no timeout
             .toList();
     assertThat(waits)
         .hasSizeGreaterThan(8)

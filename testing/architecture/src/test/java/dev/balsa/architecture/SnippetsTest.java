@@ -48,6 +48,7 @@ final class SnippetsTest {
           "dev.balsa.server",
           "dev.balsa.testkit",
           "java.net",
+          "java.util.concurrent.atomic",
           "org.junit.jupiter.api",
           "org.springframework.context.annotation",
           "static org.junit.jupiter.api.Assertions");
@@ -75,6 +76,12 @@ final class SnippetsTest {
         NodeObserver observer;
         Supplier<Long> query;
         Bytes command;
+        String ownPart, otherPart;
+        dev.balsa.recipes.Hold hold;
+        DistributedValue<Integer> last;
+        int number;
+        interface Billing { static void run(Balsa balsa, List<Integer> mailed) {} }
+        void ship(String order) {}
         void export(long token) {}
         void migrate(long token) {}
         void startScheduler(dev.balsa.recipes.Hold hold) {}

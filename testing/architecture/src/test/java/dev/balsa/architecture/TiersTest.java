@@ -85,6 +85,9 @@ final class TiersTest {
         .that()
         // Slow reads and attacks of a given length are the hostile client's input, not waits.
         .haveNameNotMatching("dev.balsa.cli.hostile.(?!\\w+Test).*")
+        .and()
+        // Its input is applications that sleep or spin, which the test kit must report.
+        .doNotHaveSimpleName("ApplicationRunTest")
         .should(
             avoid(
                 "tests wait with Await and rely on the default timeout",

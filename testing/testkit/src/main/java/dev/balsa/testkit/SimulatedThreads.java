@@ -64,8 +64,8 @@ final class SimulatedThreads implements ApplicationThreads {
   }
 
   @Override
-  public void onFailedAssertion(AssertionError failure) {
-    if (scheduler.isSupervised()) {
+  public void onThrown(Throwable failure) {
+    if (failure instanceof AssertionError && scheduler.isSupervised()) {
       scheduler.fail(new AssertionError(member.name() + " failed with " + failure, failure));
     }
   }

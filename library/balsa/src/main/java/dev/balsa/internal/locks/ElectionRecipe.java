@@ -132,6 +132,7 @@ public final class ElectionRecipe implements LeaderElection {
       try {
         listener.accept(Objects.requireNonNull(leadership));
       } catch (Throwable thrown) {
+        context.threads().onThrown(thrown);
         // A leader whose work has not started would keep all other candidates from doing it.
         LOGGER.log(
             System.Logger.Level.WARNING, "resigning from " + this + ": onLeader failed", thrown);

@@ -71,8 +71,10 @@ public interface ApplicationThreads extends NanoClock {
     return !thread.isAlive();
   }
 
-  /** Lets the test kit fail a test for an assertion in a callback or an asynchronous call. */
-  default void onFailedAssertion(AssertionError failure) {}
+  /**
+   * Receives what a callback or an asynchronous call throws, so that an assertion can fail a test.
+   */
+  default void onThrown(Throwable failure) {}
 
   /** Starts a daemon thread that may block, and that the application's threads cannot starve. */
   Thread start(String name, Runnable task);

@@ -100,9 +100,7 @@ public final class AsyncCall<T extends @Nullable Object> {
     try {
       result = call.call();
     } catch (Throwable thrown) {
-      if (thrown instanceof AssertionError assertion) {
-        threads.onFailedAssertion(assertion);
-      }
+      threads.onThrown(thrown);
       end();
       future.completeExceptionally(
           isStopped && thrown instanceof InterruptedException ? closed(thrown) : thrown);

@@ -53,8 +53,8 @@ public final class Callback<L> implements Subscription {
     }
     try {
       call.accept(current);
-    } catch (AssertionError failure) {
-      threads.onFailedAssertion(failure);
+    } catch (Throwable failure) {
+      threads.onThrown(failure);
       throw failure;
     } finally {
       synchronized (this) {

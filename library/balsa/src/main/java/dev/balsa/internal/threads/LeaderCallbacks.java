@@ -331,10 +331,11 @@ public final class LeaderCallbacks {
     }
   }
 
-  private static void invoke(LongConsumer listener, long term) {
+  private void invoke(LongConsumer listener, long term) {
     try {
       listener.accept(term);
     } catch (Throwable thrown) {
+      threads.onThrown(thrown);
       log(term, thrown);
     }
   }
