@@ -90,6 +90,8 @@ final class LayersTest {
   void nettyStaysInTheTransports() {
     noClasses()
         .that(in("library", "testing", "teaching", "cli"))
+        .and()
+        .doNotHaveSimpleName("ClientLoop") // the event loop of a client's gRPC transport
         .should()
         .dependOnClassesThat(resideInAnyPackage("io.netty.."))
         .check(MAIN);

@@ -719,8 +719,9 @@ class GuideSeedsTest {
   }
 
   private record Shipper(Guide guide, Balsa balsa, List<String> attempts) {
-    void consume(DistributedQueue<String> orders) throws InterruptedException {
+    void consume() throws InterruptedException {
       // recipes/queue.md
+      DistributedQueue<String> orders = balsa.queue("orders", String.class);
       DistributedQueue<String> failed = balsa.queue("failed-orders", String.class);
       try (Delivery<String> order = orders.receive()) {
         if (order.attempt() > 3) {
@@ -763,9 +764,7 @@ class GuideSeedsTest {
           guide.start((balsa, name) -> {
             while (true) {
               try {
-                attempt(() ->
-                    new Shipper(guide, balsa, attempts)
-                        .consume(balsa.queue("orders", String.class)));
+                attempt(() -> new Shipper(guide, balsa, attempts).consume());
               } catch (ArithmeticException failed) {
                 // The queue retries it.
               }
