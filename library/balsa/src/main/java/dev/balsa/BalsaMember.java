@@ -187,7 +187,8 @@ public interface BalsaMember extends Balsa {
   /**
    * Registers a callback that runs each time this member stops being the leader, including when it
    * closes or fails. Another member may already be the leader by then. A callback that throws is
-   * called up to three more times, and each exception is logged.
+   * called up to three more times, and each exception is logged. If all calls fail, the callback is
+   * removed, and {@link Subscription#terminated} fails.
    *
    * @param callback receives the term that has ended
    * @return the subscription, which removes the callback

@@ -70,7 +70,8 @@ public final class ElectionRecipe implements LeaderElection {
         new LeaderCallbacks(
             "balsa-election",
             context.threads(),
-            thrown -> closeAfter(new IllegalStateException("onFollower keeps failing", thrown)));
+            (callback, thrown) ->
+                closeAfter(new IllegalStateException("onFollower keeps failing", thrown)));
     this.observers = new CallbackList<>(context.requests().listeners());
     this.lossActions = new CallbackList<>(context.lossActions());
     Executor workers = context.requests().workers();

@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +46,7 @@ public final class LeaderCallbacks {
   private final CallbackList<LongConsumer> followerListeners;
   private final CompletableFuture<Object> ended = new CompletableFuture<>();
   private final SerialTask dispatcher;
-  private final Consumer<Throwable> onFollowerFailed;
+  private final BiConsumer<Callback<?>, Throwable> onFollowerFailed;
 
   /** The thread that is invoking callbacks, or null. */
   private volatile @Nullable Thread thread;
@@ -78,10 +78,12 @@ public final class LeaderCallbacks {
   /**
    * Creates the callbacks of an application that does not lead yet.
    *
-   * @param onFollowerFailed receives the last exception of an onFollower whose attempts all failed
+   * @param onFollowerFailed receives an onFollower whose attempts all failed, and its exception
    */
   public LeaderCallbacks(
-      String threadName, ApplicationThreads threads, Consumer<Throwable> onFollowerFailed) {
+      String threadName,
+      ApplicationThreads threads,
+      BiConsumer<Callback<?>, Throwable> onFollowerFailed) {
     this.onFollowerFailed = onFollowerFailed;
     this.threads = threads;
     this.leaderListeners = new CallbackList<>(threads);
@@ -315,7 +317,7 @@ public final class LeaderCallbacks {
       } catch (Throwable thrown) {
         log(over, thrown);
         if (attempt == FOLLOWER_PAUSES.size()) {
-          onFollowerFailed.accept(thrown);
+          onFollowerFailed.accept(callback, thrown);
           return;
         }
         Callback.await(callback.finished, Deadline.after(threads, FOLLOWER_PAUSES.get(attempt)));

@@ -164,4 +164,25 @@ class SubscriptionsTest {
     write.join();
     assertThat(ended).containsExactly("Put");
   }
+
+  @Test
+  void anOnRaftFollowerThatKeepsThrowingFailsOnlyItsOwnSubscription(TestCluster cluster) {
+    BalsaMember member = cluster.member(cluster.leader());
+    var planted = new ArithmeticException("planted");
+    List<Long> calls = new ArrayList<>();
+    Subscription failing =
+        member.onRaftFollower(term -> {
+          calls.add(term);
+          throw planted;
+        });
+    var failed = failing.terminated();
+    var completed = member.onRaftFollower(term -> {}).terminated();
+    cluster.advance(ofSeconds(1));
+    member.close();
+    cluster.advance(ofSeconds(2));
+    assertThat(calls).hasSize(4);
+    assertThat(failed).isCompletedExceptionally();
+    assertThat(failed.exceptionNow()).hasRootCause(planted);
+    assertThat(completed).isCompleted();
+  }
 }
