@@ -3,6 +3,7 @@ package dev.balsa.internal.locks;
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.requests.ExpiryLeases;
 import dev.balsa.internal.requests.KeyHandle;
@@ -15,6 +16,7 @@ import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TakeRequest;
@@ -119,13 +121,22 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
     super.close();
   }
 
-  /** Moves the element to the delayed ones, and returns false if it is no longer held. */
+  /** Delays the element, and returns false if it is no longer held. */
   private boolean delay(Duration delay) {
     Function<PendingResult<?, Long>, Boolean> move =
         timer -> {
           long lease = timer.awaitUninterruptibly();
           TxnRequest request = removal(delayed.addition(element.value(), delay, lease, attempt()));
-          return context.write(request, TxnResponse.class).awaitUninterruptibly().succeeded();
+          try {
+            return context.write(request, TxnResponse.class).awaitUninterruptibly().succeeded();
+          } catch (RejectedException rejected) {
+            if (rejected.reason() != RejectedException.Reason.TOO_LARGE) {
+              throw rejected;
+            }
+            // The element stays in place, hidden by its marker until the timer expires.
+            PutRequest marker = PutRequest.of(key(), Bytes.EMPTY).withLease(lease);
+            return ifExists(marker).awaitUninterruptibly().succeeded();
+          }
         };
     return closeBy(() -> {
       try {

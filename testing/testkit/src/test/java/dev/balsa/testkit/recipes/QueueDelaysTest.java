@@ -280,4 +280,23 @@ class QueueDelaysTest {
     RangeRequest skipped = RangeRequest.prefix(consumer.keys().taken()).counting();
     assertThat(requests.range(skipped).await().count()).as("keys that a take skips").isZero();
   }
+
+  @ParameterizedTest
+  @EnumSource
+  void elementThatIsTooLargeToMoveWaitsInPlace(Instance instance) throws InterruptedException {
+    DistributedQueue<byte[]> queue = instance.of(cluster).queue("q", Codec.bytes());
+    byte[] large = new byte[(3 << 19) - 256];
+    queue.put(large);
+    queue.put(new byte[1]);
+    queue.receive().close();
+    assertThat(queue.take().length).isOne();
+    queue.receive().redeliverAfter(ofSeconds(20));
+    assertThat(queue.receive(ofSeconds(19))).isNull();
+    try (Delivery<byte[]> third = queue.receive(LATENESS_MAX.plusSeconds(1))) {
+      assertThat(third.attempt()).isEqualTo(3);
+      assertThat(third.value().length).isEqualTo(large.length);
+      third.done();
+    }
+    assertThat(storedKeys()).isZero();
+  }
 }
