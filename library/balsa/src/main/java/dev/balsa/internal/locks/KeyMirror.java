@@ -143,7 +143,8 @@ class KeyMirror implements AutoCloseable {
           try {
             reload();
           } catch (RuntimeException cause) {
-            if (!Retries.isPermanent(cause)) {
+            // A reload waits out a password change, but the first read reports a wrong password.
+            if (!Retries.isPermanent(cause) || (revision() > 0 && Retries.needsOperator(cause))) {
               throw cause;
             }
             fail(cause);

@@ -19,6 +19,7 @@ import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.recipes.Delivery;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -165,8 +166,14 @@ public record QueueConsumer(RecipeContext context, QueueKeys keys) {
         if (result != null) {
           return result;
         }
-        seen = changes;
         idle.watch(context.requests().backend(), keys, counts.revision());
+        if (counts.isDue()) {
+          // A full store may have rejected the move, and no watch reports when it has space again.
+          long pauseNanos = Math.min(Retries.OPERATOR_PAUSE.toNanos(), deadline.remainingNanos());
+          changed.await(context.deadline(Duration.ofNanos(pauseNanos)));
+        } else {
+          seen = changes;
+        }
       }
       return null;
     } finally {

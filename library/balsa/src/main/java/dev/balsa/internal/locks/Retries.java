@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 public final class Retries {
   private static final System.Logger LOGGER = AsyncLogger.of(Retries.class);
   static final Duration PAUSE = Duration.ofMillis(100);
-  private static final Duration OPERATOR_PAUSE = Duration.ofSeconds(1);
+  static final Duration OPERATOR_PAUSE = Duration.ofSeconds(1);
 
   private Retries() {}
 
@@ -73,7 +73,15 @@ public final class Retries {
           // An equal element that was removed earlier may have had other bytes.
           Bytes value = decoded.refersTo(found) ? put.value() : KeyHandle.encode(codec, found);
           var request = new PutSequentialRequest(put.prefix(), value, put.descending());
-          until(Deadline.never(requests.threads()), requests.write(request, Response.class)::await);
+          while (true) {
+            try {
+              requests.write(request, Response.class).await();
+              return;
+            } catch (RejectedException rejected) {
+              // A retry after an unknown outcome, unlike a rejection, could duplicate the element.
+              pauseOrThrow(rejected, Deadline.never(requests.threads()));
+            }
+          }
         });
   }
 

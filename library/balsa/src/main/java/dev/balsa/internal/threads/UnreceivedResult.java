@@ -1,6 +1,7 @@
 package dev.balsa.internal.threads;
 
 import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.Hold;
@@ -79,6 +80,9 @@ public final class UnreceivedResult {
       }
     } catch (LockLostException lost) {
       // Nothing relied on the hold.
+    } catch (UnknownOutcomeException unknown) {
+      LOGGER.log(
+          System.Logger.Level.WARNING, "giving back a result had an unknown outcome", unknown);
     } catch (InterruptedException | ReflectiveOperationException | RuntimeException failure) {
       LOGGER.log(
           System.Logger.Level.WARNING, "cannot give back the result of a canceled call", failure);

@@ -7,19 +7,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Balsa;
 import dev.balsa.codec.Codec;
+import dev.balsa.core.Bytes;
 import dev.balsa.exception.LockLostException;
 import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.backend.WatchListener;
 import dev.balsa.internal.data.MapRecipe;
 import dev.balsa.internal.locks.LockRecipe;
+import dev.balsa.internal.locks.QueueConsumer;
+import dev.balsa.internal.locks.QueueKeys;
 import dev.balsa.internal.locks.RecipeContext;
 import dev.balsa.internal.locks.SharedLease;
+import dev.balsa.internal.queue.QueueRecipe;
 import dev.balsa.internal.remote.RemoteBalsa;
 import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.Requests;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.DistributedMap;
+import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.DistributedReadWriteLock;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
@@ -48,6 +57,9 @@ class FailureCleanupTest {
 
   private final List<WatchListener> watches = new ArrayList<>();
   private boolean areWritesDenied;
+  private boolean isNextResponseLost;
+  private boolean isFull;
+  private boolean isPasswordWrong;
   private TestCluster cluster;
   private Balsa client;
   private Balsa other;
@@ -155,6 +167,21 @@ class FailureCleanupTest {
             (proxy, method, arguments) -> {
               if (method.getName().equals("watch")) {
                 watches.add((WatchListener) arguments[2]);
+              }
+              if (isPasswordWrong && method.getName().equals("read")) {
+                return CompletableFuture.failedFuture(new KvException(KvError.AUTH_FAILED));
+              }
+              if (isFull
+                  && method.getName().equals("write")
+                  && arguments[0] instanceof TxnRequest) {
+                return CompletableFuture.failedFuture(new KvException(KvError.NO_SPACE));
+              }
+              if (isNextResponseLost && method.getName().equals("write")) {
+                isNextResponseLost = false;
+                return ((CompletableFuture<?>) method.invoke(real, arguments))
+                    .thenRun(() -> {
+                      throw new UnknownOutcomeException("planted", null);
+                    });
               }
               return areWritesDenied && method.getName().equals("write")
                   ? CompletableFuture.failedFuture(denied)
@@ -305,5 +332,67 @@ class FailureCleanupTest {
   void namesWithLeadingSlashDoNotNest() throws Exception {
     client.lock("/a/b").acquire();
     assertThat(other.lock("/a").tryLock()).isTrue();
+  }
+
+  private DistributedQueue<String> plantedQueue() {
+    RecipeContext context = plantedContext();
+    var consumer = new QueueConsumer(context, new QueueKeys(Bytes.utf8("/queue/q/")));
+    return new QueueRecipe<>(context.requests(), consumer, Codec.utf8());
+  }
+
+  @Test
+  void putBackWithUnknownOutcomeIsNotRepeated() {
+    DistributedQueue<String> queue = plantedQueue();
+    var call =
+        client.async(() -> {
+          String element = queue.take();
+          isNextResponseLost = true;
+          return element;
+        });
+    cluster.advance(ofSeconds(1));
+    call.cancel(false);
+    queue.put("e");
+    cluster.advance(ofSeconds(5));
+    assertThat(isNextResponseLost).isFalse();
+    assertThat(queue.size()).isOne();
+  }
+
+  @Test
+  void idleConsumerOnEtcdGetsDueElementWhenSpaceReturns() {
+    client = cluster.etcdClient();
+    DistributedQueue<String> queue = plantedQueue();
+    queue.put("e", ofSeconds(2));
+    isFull = true;
+    var taken = client.async(queue::take);
+    cluster.advance(ofSeconds(10));
+    assertThat(taken).isNotDone();
+    isFull = false;
+    cluster.advance(ofSeconds(2));
+    assertThat(taken).isCompletedWithValue("e");
+  }
+
+  @Test
+  void reloadWaitsOutPasswordChange() {
+    List<Map<String, String>> states = new ArrayList<>();
+    var followerEnd = plantedMap().follow(states::add).terminated();
+    var registrationEnd = plantedMap().register("k", "1").terminated();
+    cluster.advance(ofSeconds(1));
+    isPasswordWrong = true;
+    List.copyOf(watches).forEach(watch -> watch.onGap(1));
+    other.map("m", Codec.utf8(), Codec.utf8()).put("new", "2");
+    cluster.advance(ofSeconds(3));
+    isPasswordWrong = false;
+    cluster.advance(ofSeconds(2));
+    assertThat(followerEnd).isNotDone();
+    assertThat(registrationEnd).isNotDone();
+    assertThat(states.getLast()).isEqualTo(Map.of("k", "1", "new", "2"));
+  }
+
+  @Test
+  void followerThatStartsWithWrongPasswordIsReported() {
+    isPasswordWrong = true;
+    var end = plantedMap().follow(state -> {}).terminated();
+    cluster.advance(ofSeconds(1));
+    assertThat(end).isCompletedExceptionally();
   }
 }
