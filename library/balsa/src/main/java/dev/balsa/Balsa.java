@@ -382,7 +382,8 @@ public interface Balsa extends AutoCloseable {
    * {@link LeaderElection}, that object is closed. If it returns an element that it has removed
    * from a queue or deque outside a transaction, the element is put back: at the tail of the queue,
    * or at the same end of the deque. This includes objects in an {@code Optional}, collection, map,
-   * array or accessible record. Canceling a dependent stage has no effect on the code.
+   * array or accessible record. Canceling a dependent stage has no effect on the code. Code that
+   * throws, as when it is interrupted in a second {@code take}, gives nothing back.
    *
    * <p>The code is also interrupted when this instance stops. The future then fails with a {@link
    * dev.balsa.exception.RejectedException} in place of an {@code InterruptedException}, or if the
