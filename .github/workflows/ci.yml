@@ -42,3 +42,41 @@ jobs:
           name: test-reports
           path: '**/target/surefire-reports/'
           retention-days: 14
+
+  classroom:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: '25'
+          cache: maven
+      - run: bin/release classroom
+      - uses: actions/upload-artifact@v7
+        with:
+          name: classroom
+          path: target/release/balsa-*-classroom.zip
+          if-no-files-found: error
+          retention-days: 14
+
+  classroom-macos:
+    needs: classroom
+    runs-on: macos-15
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+          sparse-checkout: .ci
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: '25'
+      - uses: actions/download-artifact@v8
+        with:
+          name: classroom
+      - run: unzip -q balsa-*-classroom.zip && .ci/acceptance-classroom balsa-*-classroom

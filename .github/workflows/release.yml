@@ -58,8 +58,8 @@ jobs:
           # The files that do not depend on the architecture are built once.
           - architecture: amd64
             runner: ubuntu-24.04
-            parts: archive package image chart libraries components
-            tests: archive package image chart libraries examples spring publish
+            parts: archive classroom package image chart libraries components
+            tests: archive classroom package image chart libraries examples spring publish
           - architecture: arm64
             runner: ubuntu-24.04-arm
             parts: archive package image
@@ -77,7 +77,7 @@ jobs:
         run: |
           apt-get -q update
           apt-get -q install -y --no-install-recommends \
-            binutils bzip2 ca-certificates curl git iproute2 jq procps unzip xz-utils
+            binutils bzip2 ca-certificates curl git iproute2 jq procps unzip xz-utils zip
       - uses: actions/checkout@v7
         with:
           persist-credentials: false

@@ -60,6 +60,11 @@ final class Subcommands {
               () -> new PageCommand()),
           new Entry(Task.LEARN, "node", "Run one node of the lab", () -> new NodeCommand()),
           new Entry(
+              Task.LEARN,
+              "run",
+              "Run a Java source file that uses the library",
+              () -> new RunCommand()),
+          new Entry(
               Task.RUN,
               "etcd",
               "Run a member with etcd's flags and defaults",

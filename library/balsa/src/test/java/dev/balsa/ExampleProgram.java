@@ -23,7 +23,7 @@ record ExampleProgram(String name, String source) {
   private static final Path ROOT = Sources.root();
 
   static ExampleProgram of(String name) throws Exception {
-    Path file = ROOT.resolve("library/balsa/src/test/examples/" + name + ".java");
+    Path file = ROOT.resolve("examples/" + name + ".java");
     return new ExampleProgram(name, Files.readString(file));
   }
 

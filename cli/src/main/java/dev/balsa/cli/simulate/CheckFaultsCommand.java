@@ -222,7 +222,7 @@ public final class CheckFaultsCommand implements Callable<Integer> {
   private MemberCommand memberCommand(List<String> words, String javaOptions) {
     String options = "-Xmx" + heap + javaOptions;
     return MemberCommand.etcd(
-        Launch.of(words).with("etcd"),
+        new Launch(words).with("etcd"),
         List.of(),
         (process, _) ->
             process

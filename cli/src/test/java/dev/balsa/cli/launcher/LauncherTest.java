@@ -74,6 +74,25 @@ class LauncherTest {
   }
 
   @Test
+  void runsSourceFileInPlaceOfTheProgram() throws Exception {
+    Checkout.write(directory.resolve("My Node.java"), "");
+    String launcher = "a checkout with ü/balsa";
+    assertThat(checkout.run(directory, launcher, "run", "My Node.java", "--help", "a b"))
+        .contains("<-cp>")
+        .doesNotContain("<-jar>")
+        .endsWith("<My Node.java>", "<--help>", "<a b>");
+    assertThat(checkout.run(directory, launcher, "run", "Missing.java")).contains("<-jar>");
+  }
+
+  @Test
+  void releaseWithoutRuntimeUsesTheJdkAndBuildsNothing() throws Exception {
+    Path jar = Checkout.write(checkout.root.resolve("lib/balsa.jar"), "").toRealPath();
+    assertThat(checkout.run(directory, "a checkout with ü/balsa", "doctor"))
+        .contains("<" + jar + ">");
+    assertThat(checkout.mavenCalls()).isEmpty();
+  }
+
+  @Test
   void resolvesSymbolicLinks() throws Exception {
     Path link = Files.createSymbolicLink(directory.resolve("b"), checkout.root.resolve("balsa"));
     Path relative = Files.createSymbolicLink(directory.resolve("c"), Path.of("b"));

@@ -1,7 +1,5 @@
 package dev.balsa.faults;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +28,9 @@ public record Launch(List<String> prefix) {
   /** The heap of one member; up to nine of them share a machine. */
   private static final String HEAP = "-Xmx256m";
 
-  private static final long SIGINT_BIT = 1L << 1;
+  static {
+    Signals.letChildrenBeInterrupted();
+  }
 
   public Launch {
     prefix = List.copyOf(prefix);
@@ -53,14 +53,7 @@ public record Launch(List<String> prefix) {
                         "cannot determine the command line of this process, which is needed to "
                             + "start nodes; "
                             + "start them manually: balsa node --node 1")));
-    return of(java, words, interruptIgnored());
-  }
-
-  /** Returns a launch of the given command that does not ignore SIGINT. */
-  public static Launch of(List<String> command) {
-    List<String> prefix = new ArrayList<>(restoreInterrupt(interruptIgnored()));
-    prefix.addAll(command);
-    return new Launch(prefix);
+    return of(java, words);
   }
 
   /**
@@ -80,11 +73,11 @@ public record Launch(List<String> prefix) {
         List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=deny"));
     command.addAll(List.of(options));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
-    return of(command);
+    return new Launch(command);
   }
 
-  static Launch of(String java, List<String> words, boolean interruptIgnored) {
-    List<String> prefix = new ArrayList<>(restoreInterrupt(interruptIgnored));
+  static Launch of(String java, List<String> words) {
+    List<String> prefix = new ArrayList<>();
     prefix.add(java);
     for (int i = 0; i < words.size(); i++) {
       String word = words.get(i);
@@ -104,32 +97,10 @@ public record Launch(List<String> prefix) {
     throw new IllegalStateException("no main class in the JVM arguments: " + words);
   }
 
-  private static List<String> restoreInterrupt(boolean interruptIgnored) {
-    return interruptIgnored ? List.of("env", "--default-signal=INT") : List.of();
-  }
-
   /** Returns the prefix followed by the arguments. */
   public List<String> with(String... arguments) {
     List<String> all = new ArrayList<>(prefix);
     all.addAll(List.of(arguments));
     return all;
-  }
-
-  /**
-   * Returns whether this process ignores SIGINT, as background jobs of a shell do. Children inherit
-   * that, and a JVM cannot undo it.
-   */
-  private static boolean interruptIgnored() {
-    try {
-      for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {
-        if (line.startsWith("SigIgn:")) {
-          String mask = line.substring("SigIgn:".length()).strip();
-          return (Long.parseUnsignedLong(mask, 16) & SIGINT_BIT) != 0;
-        }
-      }
-      return false;
-    } catch (IOException | NumberFormatException notLinux) {
-      return false;
-    }
   }
 }

@@ -50,7 +50,8 @@ public final class ArchiveFiles {
       Pattern.compile(
           "127\\.0\\.0\\.1_\\d{4,5}\\.(?:log|storage|state_machine)"
               + "|node[1-9]_(?:CUSTOMLOG\\.log|TRANSCRIPT\\.ndjson)"
-              + "|MyRaft\\.java|student\\.json|quiz\\.json|(?:transcript|challenges|machine)\\.txt"
+              + "|(?:MyRaft|Node)\\.java|student\\.json|quiz\\.json"
+              + "|(?:transcript|challenges|machine|answers)\\.txt"
               + "|run\\.ndjson(?:\\.gz)?|report\\.(?:html|pdf)");
 
   private ArchiveFiles() {}

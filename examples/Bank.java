@@ -49,9 +49,9 @@ class Bank implements Machine<Bank.Command, Boolean, Map<String, Long>> {
   public static void main(String[] args) {
     var builder = Balsa.builder().machine(Bank::new);
     builder.members("127.0.0.1:8000", "127.0.0.1:8001", "127.0.0.1:8002");
-    try (var one = builder.directory(Path.of("data/1")).id(1).start();
-        var two = builder.directory(Path.of("data/2")).id(2).start();
-        var three = builder.directory(Path.of("data/3")).id(3).start()) {
+    try (var one = builder.directory(Path.of("data/bank-1")).id(1).start();
+        var two = builder.directory(Path.of("data/bank-2")).id(2).start();
+        var three = builder.directory(Path.of("data/bank-3")).id(3).start()) {
       one.machine(Bank.class).apply(new Deposit("ann", 500));
       boolean done = two.machine(Bank.class).apply(new Transfer("ann", "bob", 200));
       System.out.println(done + " " + three.machine(Bank.class).read(Bank::total));

@@ -41,7 +41,7 @@ class Sum implements StateMachine {
     static Member start(long id, SortedMap<Long, InetSocketAddress> members) throws IOException {
       long cluster = 4711; // the same on all members, and on those of no other cluster
       Bootstrap beginning = Bootstrap.of(cluster, List.copyOf(members.keySet()));
-      DataDirectory directory = DataDirectory.open(Path.of("data/" + id), cluster, id, beginning);
+      DataDirectory directory = DataDirectory.open(Path.of("data/sum-" + id), cluster, id, beginning);
       // The voters were recorded at the first start. Later lists only give addresses.
       Configuration voters = new Configuration(directory.bootstrap().voters());
       PeerStore peers = new PeerStore(directory);
