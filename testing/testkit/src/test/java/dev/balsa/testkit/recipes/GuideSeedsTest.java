@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.Balsa;
 import dev.balsa.exception.LockLostException;
 import dev.balsa.exception.RequestFailedException;
+import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedBarrier;
 import dev.balsa.recipes.DistributedDeque;
@@ -32,6 +33,7 @@ import dev.balsa.testkit.SeedTest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -440,6 +442,7 @@ class GuideSeedsTest {
             live.remove(name);
             Registration<String> registration = register(balsa);
             live.put(name, registration);
+            List<Hold> unconfirmed = new ArrayList<>();
             guide.repeat(
                 balsa,
                 name,
@@ -448,9 +451,19 @@ class GuideSeedsTest {
                   long before = balsa.counter("invoices").get();
                   guide.work(balsa);
                   long after = balsa.counter("invoices").get();
+                  // The owner's own write may take effect after its outcome was reported as
+                  // unknown.
+                  long ownMax = Collections.frequency(unconfirmed, hold);
                   guide.check(
-                      hold == null || !hold.isHeld() || before == after, "only the owner writes");
-                  invoice(balsa, registration);
+                      hold == null || !hold.isHeld() || after - before <= ownMax,
+                      "only the owner writes");
+                  Hold fence = registration.hold();
+                  try {
+                    invoice(balsa, registration);
+                  } catch (UnknownOutcomeException unknown) {
+                    unconfirmed.add(fence);
+                    throw unknown;
+                  }
                 });
           });
           app.eventually(
