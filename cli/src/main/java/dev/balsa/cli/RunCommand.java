@@ -1,6 +1,7 @@
 package dev.balsa.cli;
 
-import java.nio.file.Files;
+import dev.balsa.log.disk.FileChecks;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -35,8 +36,8 @@ final class RunCommand implements Callable<Integer> {
   private List<String> arguments = List.of();
 
   @Override
-  public Integer call() {
-    if (!Files.isRegularFile(file)) {
+  public Integer call() throws IOException {
+    if (!FileChecks.exists(file) || FileChecks.isDirectory(file)) {
       throw new IllegalArgumentException("There is no file " + file.toAbsolutePath());
     }
     throw new IllegalArgumentException(

@@ -37,6 +37,7 @@ class CommandsInTextsTest {
   /** Options of other programs. */
   private static final Set<String> FOREIGN =
       Set.of(
+          "--enable-native-access",
           "--add-exports",
           "--add-modules",
           "--bump-revision",

@@ -51,8 +51,9 @@ final class Checkout {
     this.jdk = jdk;
   }
 
-  /** Adds a bundled Java runtime, as in a release. */
+  /** Adds the jar and a bundled Java runtime, as in a release. */
   void becomeRelease() throws IOException {
+    write(root.resolve("lib/balsa.jar"), "");
     executable(write(root.resolve("runtime/bin/java"), JAVA));
   }
 

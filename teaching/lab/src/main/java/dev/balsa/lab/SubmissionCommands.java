@@ -184,8 +184,8 @@ final class SubmissionCommands {
       mixinStandardHelpOptions = true,
       description = {
         "Checks the working directory and creates the archive to submit.",
-        "The archive contains the nodes' files, a report, and quiz.json, challenges.txt and"
-            + " MyRaft.java if they are in the directory.",
+        "The archive contains the nodes' files, a report, and quiz.json, challenges.txt,"
+            + " answers.txt, Node.java and MyRaft.java if they are in the directory.",
         "Exit codes: 1 a check failed, 2 invalid usage, 3 a node is still running."
       })
   static final class Submit extends SubmissionCommand {
