@@ -31,6 +31,9 @@ import picocli.CommandLine.Option;
       "Exit codes: 0 the files were created or the stages passed, 1 a stage failed, 2 invalid usage or no JDK."
     })
 final class CodeCommand extends SubmissionCommands.SubmissionCommand {
+  /** Not inside a lab directory, which students delete to start again. */
+  private static final String DIRECTORY_DEFAULT = "my-raft";
+
   private static final String REPLAY = "replay.html";
   private static final String REPLAY_ELEMENT =
       "<script type=\"application/x-ndjson\" id=\"replay\">";
@@ -40,7 +43,7 @@ final class CodeCommand extends SubmissionCommands.SubmissionCommand {
       paramLabel = "DIR",
       description =
           "The directory of the exercise (default: the current directory if it is empty or"
-              + " has MyRaft.java, otherwise the same as for 'lab submit').")
+              + " has MyRaft.java, otherwise where 'lab submit' finds that file, otherwise my-raft).")
   private @Nullable Path named;
 
   @Option(
@@ -118,14 +121,37 @@ final class CodeCommand extends SubmissionCommands.SubmissionCommand {
   }
 
   private Path directory() throws IOException {
+    if (named != null) {
+      return named;
+    }
     Path current = Path.of("");
     try (Stream<Path> files = Files.list(current)) {
       boolean isOwn =
           Files.exists(Path.of(Project.HANDOUT))
               || Files.exists(Path.of(Checker.SOURCE))
               || files.allMatch(file -> file.toString().startsWith("."));
-      return named == null && isOwn ? current : LabNodeArguments.chosenDirectory(named);
+      if (isOwn) {
+        return current;
+      }
     }
+    List<Path> sources = sources(LabNodeArguments.chosenDirectory(null));
+    return sources.isEmpty() ? Path.of(DIRECTORY_DEFAULT) : sources.getFirst().resolveSibling("");
+  }
+
+  /** Returns the copies of the student's code in a lab directory and in the default places. */
+  static List<Path> sources(Path labDirectory) {
+    Path lab = labDirectory.toAbsolutePath().normalize();
+    return Stream.of(
+            Path.of(""),
+            Path.of(DIRECTORY_DEFAULT),
+            lab,
+            lab.resolve(DIRECTORY_DEFAULT),
+            lab.resolveSibling(DIRECTORY_DEFAULT),
+            lab.resolveSibling(""))
+        .map(directory -> directory.resolve(Checker.SOURCE).toAbsolutePath())
+        .filter(Files::isRegularFile)
+        .distinct()
+        .toList();
   }
 
   private void print(StageResult result) {

@@ -7,6 +7,8 @@ import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.ProcessRecord;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.script.Directory;
+import dev.balsa.lab.submission.Inspection;
+import dev.balsa.lab.submission.Student;
 import dev.balsa.server.ExitCode;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -40,6 +42,22 @@ final class DirectoryCommands {
     }
   }
 
+  /** Returns whether a directory has a student's finished run, and if so, prints the error. */
+  static boolean refusesToDelete(Path directory) throws IOException {
+    boolean finished =
+        Files.exists(directory.resolve(Student.FILE))
+            && new ProcessRegistry(directory).alive().isEmpty()
+            && Inspection.ofDirectory(directory).passed();
+    if (finished) {
+      System.err.println(
+          directory
+              + " contains your finished run, which this command would delete. Use another"
+              + " --dir, or delete the run: balsa lab reset --force --dir "
+              + directory);
+    }
+    return finished;
+  }
+
   @Command(
       name = "reset",
       mixinStandardHelpOptions = true,
@@ -49,6 +67,9 @@ final class DirectoryCommands {
       })
   static final class Reset implements Callable<Integer> {
     @Mixin private LabOptions options = new LabOptions();
+
+    @Option(names = "--force", description = "Delete even a finished run that could be submitted.")
+    private boolean force;
 
     @Override
     public Integer call() {
@@ -65,6 +86,9 @@ final class DirectoryCommands {
         if (!alive.isEmpty()) {
           System.err.println(running(alive.getFirst()));
           return ExitCode.SECOND_COPY.number();
+        }
+        if (!force && refusesToDelete(shown(options.chosenDirectory()))) {
+          return ExitCode.USAGE.number();
         }
         int size = DirectorySettings.DEFAULT.size();
         List<String> deleted =

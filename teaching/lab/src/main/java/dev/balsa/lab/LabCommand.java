@@ -17,7 +17,6 @@ import dev.balsa.lab.script.LabCluster;
 import dev.balsa.lab.script.LogRepairDemo;
 import dev.balsa.lab.script.Report;
 import dev.balsa.lab.script.RunPlan;
-import dev.balsa.lab.submission.Inspection;
 import dev.balsa.lab.submission.Student;
 import dev.balsa.server.ExitCode;
 import java.io.IOException;
@@ -25,7 +24,6 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -202,14 +200,7 @@ public final class LabCommand implements Callable<Integer> {
   private static int act(RunPlan plan, int size, boolean printing, Action act) {
     Path directory = plan.directory().toAbsolutePath().normalize();
     return DirectoryCommands.runReportingErrors(() -> {
-      if (Files.exists(directory.resolve(Student.FILE))
-          && new ProcessRegistry(directory).alive().isEmpty()
-          && Inspection.ofDirectory(directory).passed()) {
-        System.err.println(
-            directory
-                + " contains your finished run, which this command would delete. Use another"
-                + " --dir, or delete the run first: balsa lab reset --dir "
-                + directory);
+      if (DirectoryCommands.refusesToDelete(directory)) {
         return ExitCode.USAGE.number();
       }
       return attempt(plan, size, printing, act);

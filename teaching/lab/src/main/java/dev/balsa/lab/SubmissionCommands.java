@@ -124,7 +124,7 @@ final class SubmissionCommands {
         out()
             .println(
                 result.code() == null
-                    ? "Code: none. If you did 'lab code', copy MyRaft.java into the working directory."
+                    ? "Code: none here. 'lab submit' takes MyRaft.java from my-raft or the working directory."
                     : "Code: MyRaft.java is included. To check it: balsa lab code");
       }
       result.notes().forEach(note -> out().println("Note: " + note));
@@ -184,8 +184,8 @@ final class SubmissionCommands {
       mixinStandardHelpOptions = true,
       description = {
         "Checks the working directory and creates the archive to submit.",
-        "The archive contains the nodes' files, a report, and quiz.json, challenges.txt and"
-            + " MyRaft.java if they are in the directory.",
+        "The archive contains the nodes' files, a report, quiz.json and challenges.txt if they"
+            + " are in the directory, and MyRaft.java from there or from my-raft.",
         "Exit codes: 1 a check failed, 2 invalid usage, 3 a node is still running."
       })
   static final class Submit extends SubmissionCommand {
@@ -216,7 +216,7 @@ final class SubmissionCommands {
             ExitCode.USAGE,
             "Your details are incomplete. Run: balsa lab init --dir " + shown(directory) + missing);
       }
-      Inspection inspection = Inspection.ofDirectory(directory, course);
+      Inspection inspection = Inspection.ofDirectory(directory, course, sources(directory));
       Result result = Result.of(inspection, challengeJar);
       if (!json) {
         print(result);
@@ -240,6 +240,20 @@ final class SubmissionCommands {
       return ExitCode.DONE;
     }
 
+    /** Returns the copies of the student's code, which must be equal. */
+    private static Path[] sources(Path directory) throws ExitException, IOException {
+      List<Path> sources = CodeCommand.sources(directory);
+      for (Path source : sources) {
+        if (Files.mismatch(sources.getFirst(), source) >= 0) {
+          throw new ExitException(
+              ExitCode.USAGE,
+              "%s and %s differ. Rename the one that you do not want to submit."
+                  .formatted(sources.getFirst(), source));
+        }
+      }
+      return sources.toArray(Path[]::new);
+    }
+
     /** Writes the report into the working directory, and returns the files to add, by name. */
     private Map<String, byte[]> reports(Path directory, String name, Inspection inspection)
         throws IOException, InterruptedException {
@@ -254,6 +268,9 @@ final class SubmissionCommands {
       reports.put(
           ArchiveFiles.MACHINE,
           (String.join("\n", machine) + "\n").getBytes(StandardCharsets.UTF_8));
+      if (inspection.code() != null) {
+        reports.put(ArchiveFiles.CODE, inspection.code().getBytes(StandardCharsets.UTF_8));
+      }
       Files.deleteIfExists(pdf);
       Optional<Browser> browser = Browser.find();
       boolean printed = browser.isPresent() && browser.get().print(html, pdf);

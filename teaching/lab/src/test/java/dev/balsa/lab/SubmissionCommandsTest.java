@@ -18,6 +18,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
@@ -122,10 +123,34 @@ class SubmissionCommandsTest {
   @Test
   void newRunDoesNotDeleteFinishedRun() throws Exception {
     LabFixtures.directory(directory, LabFixtures.ASHA, 0);
-    assertThat(lab("rounds", "--count", "1", "--dir", directory.toString()))
-        .isEqualTo(ExitCode.USAGE.number());
+    Path code = Files.writeString(directory.resolve("MyRaft.java"), "mine");
+    for (String command : List.of("--auto", "--page", "reset")) {
+      assertThat(lab(command, "--dir", directory.toString())).isEqualTo(ExitCode.USAGE.number());
+    }
     assertThat(lab("check", "--json", directory.toString())).isZero();
     assertThat(printed.toString()).contains("\"2c\":true");
+
+    assertThat(lab("reset", "--force", "--dir", directory.toString())).isZero();
+    assertThat(lab("check", directory.toString())).isEqualTo(ExitCode.FAILED.number());
+    assertThat(code).hasContent("mine");
+  }
+
+  @Test
+  @BrowserTest
+  void submitsCodeFromTheDefaultDirectoryUnlessACopyDiffers() throws Exception {
+    Path work = Files.createDirectory(directory.resolve("work"));
+    LabFixtures.directory(work, LabFixtures.ASHA, 0);
+    Files.writeString(
+        Files.createDirectory(directory.resolve("my-raft")).resolve("MyRaft.java"), "new");
+    assertThat(lab("submit", "--dir", work.toString())).isZero();
+    assertThat(printed.toString()).contains("MyRaft.java is included");
+    try (ZipFile zip = new ZipFile(work.resolve(FILE + ".zip").toFile())) {
+      assertThat(zip.getInputStream(zip.getEntry("MyRaft.java"))).hasContent("new");
+    }
+
+    Files.writeString(work.resolve("MyRaft.java"), "old");
+    assertThat(lab("submit", "--dir", work.toString())).isEqualTo(ExitCode.USAGE.number());
+    assertThat(printed.toString()).contains("work/MyRaft.java", "my-raft/MyRaft.java differ");
   }
 
   @Test

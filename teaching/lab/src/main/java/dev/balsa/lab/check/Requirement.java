@@ -84,6 +84,14 @@ public enum Requirement {
     return name().replace('_', '-');
   }
 
+  /** Returns whether the findings tell a student what happened, rather than only test the lab. */
+  public boolean isNarrated() {
+    return switch (this) {
+      case LC_09, LC_24, LC_26, LC_27, LC_28, LC_29, LC_30, LC_34, LC_36, LC_37, LC_39 -> true;
+      default -> false;
+    };
+  }
+
   /** Returns the requirement in words, for display. */
   public String title() {
     return title;

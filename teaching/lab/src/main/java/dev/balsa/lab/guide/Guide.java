@@ -30,7 +30,7 @@ final class Guide {
   private Guide() {}
 
   static final String FILES =
-      "The files: .storage (term and vote), .state_machine, then .log. Press f to hide.";
+      "Each node's files: its term and vote, its state and its log. Press f to go back.";
 
   static final Step WELCOME =
       new Step(
@@ -105,6 +105,6 @@ final class Guide {
           "Predict the outcome, then try it. Can one node commit if you stop the other two? What"
               + " does a paused leader do when it resumes? Does an isolated follower disturb the"
               + " leader when it reconnects?",
-          "Select a node with 1-3 and use the keys below. Press o to open the page.",
+          "Select a node with 1-3, and press w to send it a write. o opens the page.",
           "");
 }

@@ -10,7 +10,7 @@ import java.util.List;
  * @param text the explanation above the rows; may be empty
  * @param nodes the nodes, from top to bottom
  * @param selected the selected node, or 0 for none
- * @param showFiles whether the right side shows the mirror files instead of the console log
+ * @param showFiles whether each row shows the mirror files instead
  * @param footer the last line, which lists the keys
  */
 public record ClusterScreen(
@@ -26,32 +26,37 @@ public record ClusterScreen(
   /** The minimum terminal height. */
   public static final int ROWS_MIN = 24;
 
-  /** Two rows per file, enough at the minimum width after the first value is written. */
-  private static final int FILE_ROWS = 6;
+  /** The term and vote, the state machine, and the two log entries of the exercise. */
+  private static final int FILE_ROWS = 4;
 
-  /** Renders exactly {@code rows} lines of exactly {@code columns} characters. */
+  /** The text can always have this many rows, which leaves two for each of nine nodes. */
+  private static final int TEXT_ROWS_RESERVED = 4;
+
+  /**
+   * Renders exactly {@code rows} lines of exactly {@code columns} characters. Both must be at least
+   * the minimum.
+   */
   public List<String> draw(int columns, int rows) {
     List<String> lines = new ArrayList<>();
     lines.add(Text.fit(heading, columns));
     int textRows = textRows(columns, rows);
     if (textRows > 0) {
-      List<String> wrapped = wrapped(columns);
-      lines.addAll(
-          Text.block(wrapped.subList(0, Math.min(textRows, wrapped.size())), columns, textRows));
+      lines.addAll(Text.head(wrapped(columns), columns, textRows));
     }
-    int left = (columns - 1) / 2;
-    int right = columns - 1 - left;
-    int space = rows - 2 - textRows;
-    for (int i = 0; i < nodes.size(); i++) {
-      int height = space / nodes.size() + (i < space % nodes.size() ? 1 : 0);
-      lines.addAll(area(nodes.get(i), left, right, height));
+    // With different heights, equal files would look different.
+    int height = (rows - 2 - textRows) / nodes.size() - 1;
+    for (NodeDisplay node : nodes) {
+      List<String> area = area(node, columns, height);
+      if (node.node() == selected) {
+        area.set(0, "=>" + area.getFirst().substring(2));
+      }
+      lines.addAll(area);
     }
     while (lines.size() < rows - 1) {
       lines.add(Text.fit("", columns));
     }
-    List<String> fitting = new ArrayList<>(lines.subList(0, rows - 1));
-    fitting.add(Text.fit(footer, columns));
-    return fitting;
+    lines.add(Text.fit(footer, columns));
+    return lines;
   }
 
   private List<String> wrapped(int columns) {
@@ -68,29 +73,26 @@ public record ClusterScreen(
    */
   private int textRows(int columns, int rows) {
     int forNode = 1 + (showFiles ? FILE_ROWS : 1);
-    int atMost = Math.max(0, rows - 2 - forNode * nodes.size());
+    int atMost = Math.max(TEXT_ROWS_RESERVED, rows - 2 - forNode * nodes.size());
     return text.isEmpty() ? 0 : Math.min(wrapped(columns).size(), atMost);
   }
 
-  private List<String> area(NodeDisplay node, int left, int right, int height) {
-    if (height <= 0) {
-      return List.of();
-    }
-    String title = Text.rule(node.title(), left);
-    String marked = node.node() == selected ? "=>" + title.substring(2) : title;
+  /** Returns a title and {@code height} more lines. */
+  private List<String> area(NodeDisplay node, int columns, int height) {
     List<String> lines = new ArrayList<>();
-    String rightTitle =
-        showFiles
-            ? "cat " + node.address().replace(':', '_') + ".*"
-            : "tail -f node" + node.node() + "_CUSTOMLOG.log";
-    lines.add(marked + "+" + Text.rule(rightTitle, right));
-    List<String> facts = node.facts();
-    List<String> shown =
-        showFiles ? node.fileLines(right, height - 1) : node.files().consoleLines();
+    if (showFiles) {
+      lines.add(Text.rule(node.title() + " (" + node.processState() + ")", columns));
+      lines.addAll(node.fileLines(columns, height));
+      return lines;
+    }
+    int left = (columns - 1) / 2;
+    int right = columns - 1 - left;
+    String command = "tail -f node" + node.node() + "_CUSTOMLOG.log";
+    lines.add(Text.rule(node.title(), left) + "+" + Text.rule(command, right));
     lines.addAll(
         Text.beside(
-            Text.block(facts.subList(0, Math.min(facts.size(), height - 1)), left, height - 1),
-            Text.block(shown, right, height - 1)));
+            Text.head(node.facts(), left, height),
+            Text.tail(node.files().consoleLines(), right, height)));
     return lines;
   }
 }

@@ -1,20 +1,26 @@
 package dev.balsa.lab.screen;
 
+import dev.balsa.etcd.client.ClientException;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.lab.script.LabCluster;
 import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Maps keys to actions on the nodes of a lab cluster. Not thread-safe. */
 public final class Controls {
   /** A one-line summary of the keys. */
   public static final String KEYS =
-      " 1-9 node  s start  c stop  k kill  p pause  i isolate  a all  f files  q quit";
+      " 1-9:node w:write s:start c:stop k:kill p:pause i:isolate a:all f:files q:quit";
 
   private final LabCluster labCluster;
   private final NodePoller pictures;
+  private final Set<Long> writing = ConcurrentHashMap.newKeySet();
   private long selected = 1;
   private boolean showFiles;
-  private String message = "";
+  private int writes;
+  private volatile String message = "";
 
   /** Creates the controls for a displayed cluster. */
   public Controls(LabCluster labCluster, NodePoller pictures) {
@@ -59,6 +65,7 @@ public final class Controls {
     LocalCluster cluster = labCluster.cluster();
     switch (key) {
       case 'f' -> toggleFiles();
+      case 'w' -> write(selected);
       case 'a' -> {
         cluster.startAll();
         setMessage("Started all nodes.");
@@ -87,6 +94,29 @@ public final class Controls {
       }
       default -> {}
     }
+  }
+
+  /** Writes on another thread, because a node may not respond until a later key is pressed. */
+  private void write(long node) {
+    if (!labCluster.cluster().isAlive(node)) {
+      message = "Node " + node + " is not running; press s to start it, or select another node.";
+      return;
+    }
+    if (!writing.add(node)) {
+      message = "Node " + node + " has not answered the previous write yet.";
+      return;
+    }
+    writes++;
+    String key = labCluster.plan().variable();
+    String value = "value" + writes;
+    String request = "Write " + key + " = " + value + " through node " + node + ": ";
+    message = request + "waiting for a response";
+    Thread.startVirtualThread(() -> {
+      Optional<ClientException> failure = labCluster.tryPut(node, key, value);
+      writing.remove(node);
+      message =
+          request + failure.map(e -> "not acknowledged (" + e.reason() + ").").orElse("committed.");
+    });
   }
 
   private void pause(LocalCluster cluster) throws IOException {

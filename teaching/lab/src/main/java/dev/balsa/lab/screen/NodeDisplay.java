@@ -69,20 +69,22 @@ public record NodeDisplay(
     return "leader: node " + view.leader() + ", heard " + view.lastContactMillis() + " ms ago";
   }
 
-  /** Returns the mirror files, with as many of the latest log entries as fit. */
+  /**
+   * Returns the mirror files, with as many of the latest log entries as fit. No line is wrapped, so
+   * the space for the log does not depend on the other files.
+   */
   List<String> fileLines(int width, int height) {
     List<String> lines = new ArrayList<>();
-    lines.addAll(Text.wrap(".storage " + files.storage().strip(), width));
-    lines.addAll(Text.wrap(".state_machine " + files.state().strip(), width));
-    int logStart = lines.size();
-    for (String entry : files.log().lines().toList().reversed()) {
-      List<String> wrapped = Text.wrap(entry, width);
-      // The tail of a wrapped entry would be unreadable without its start.
-      if (lines.size() > logStart && lines.size() + wrapped.size() > height) {
-        break;
-      }
-      lines.addAll(logStart, wrapped);
-    }
-    return lines.subList(0, Math.min(lines.size(), height));
+    lines.add(".storage       " + files.storage().strip());
+    lines.add(".state_machine " + files.state().strip());
+    String label = ".log           ";
+    List<String> log =
+        Text.tail(
+            files.log().lines().toList(),
+            width - label.length(),
+            Math.max(1, height - lines.size()));
+    lines.add(label + log.getFirst());
+    log.stream().skip(1).forEach(entry -> lines.add(" ".repeat(label.length()) + entry));
+    return Text.head(lines, width, height);
   }
 }

@@ -3,8 +3,13 @@ package dev.balsa.lab.screen;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Fits text into rectangles of characters. Control characters never reach the terminal. */
+/**
+ * Fits text into rectangles of characters. A "~" marks omitted columns, and "..." marks omitted
+ * lines. Control characters never reach the terminal.
+ */
 public final class Text {
+  private static final String ELLIPSIS = "...";
+
   private Text() {}
 
   /** Pads text with spaces to the given width, or truncates it with a trailing "~". */
@@ -52,14 +57,34 @@ public final class Text {
 
   /** Returns a line of dashes that contains a title. */
   public static String rule(String title, int width) {
-    return fit("-- " + clean(title) + " " + "-".repeat(Math.max(0, width)), width)
-        .replace('~', '-');
+    return fit("-- " + title + " " + "-".repeat(Math.max(0, width - title.length() - 4)), width);
   }
 
-  /** Fits lines to an exact height and width, keeping the last ones if there are too many. */
-  public static List<String> block(List<String> lines, int width, int height) {
+  /** Fits lines to an exact width and a positive height, keeping the first ones. */
+  public static List<String> head(List<String> lines, int width, int height) {
+    if (lines.size() <= height) {
+      return block(lines, width, height);
+    }
+    List<String> kept = new ArrayList<>(lines.subList(0, height));
+    kept.add(
+        fit(kept.removeLast().stripTrailing(), Math.max(0, width - ELLIPSIS.length())) + ELLIPSIS);
+    return block(kept, width, height);
+  }
+
+  /** Fits lines to an exact width and a positive height, keeping the last ones. */
+  public static List<String> tail(List<String> lines, int width, int height) {
+    if (lines.size() <= height) {
+      return block(lines, width, height);
+    }
+    int omitted = lines.size() - height + 1;
+    List<String> kept = new ArrayList<>(lines.subList(omitted, lines.size()));
+    kept.addFirst(ELLIPSIS + " " + (height == 1 ? lines.getLast() : omitted + " earlier lines"));
+    return block(kept, width, height);
+  }
+
+  private static List<String> block(List<String> lines, int width, int height) {
     List<String> block = new ArrayList<>();
-    for (String line : lines.subList(Math.max(0, lines.size() - height), lines.size())) {
+    for (String line : lines) {
       block.add(fit(line, width));
     }
     while (block.size() < height) {

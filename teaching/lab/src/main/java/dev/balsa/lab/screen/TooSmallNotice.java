@@ -1,6 +1,5 @@
 package dev.balsa.lab.screen;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /** The notice that is shown if the terminal is too small. */
@@ -12,26 +11,9 @@ final class TooSmallNotice {
     if (columns >= ClusterScreen.COLUMNS_MIN && rows >= ClusterScreen.ROWS_MIN) {
       return areas.draw(columns, rows);
     }
-    List<String> lines =
-        new ArrayList<>(
-            Text.wrap(
-                "Please make this window at least "
-                    + ClusterScreen.COLUMNS_MIN
-                    + " by "
-                    + ClusterScreen.ROWS_MIN
-                    + "; it is "
-                    + columns
-                    + " by "
-                    + rows
-                    + ". Press q to quit.",
-                columns));
-    while (lines.size() < rows) {
-      lines.add("");
-    }
-    List<String> fitted = new ArrayList<>();
-    for (String line : lines.subList(0, rows)) {
-      fitted.add(Text.fit(line, columns));
-    }
-    return fitted;
+    String notice =
+        "Please make this window at least %d by %d; it is %d by %d. Press q to quit."
+            .formatted(ClusterScreen.COLUMNS_MIN, ClusterScreen.ROWS_MIN, columns, rows);
+    return Text.head(Text.wrap(notice, columns), columns, rows);
   }
 }

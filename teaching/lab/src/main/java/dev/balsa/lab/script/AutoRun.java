@@ -80,17 +80,20 @@ public final class AutoRun {
       new StartupChecks(labCluster, report).run();
       ThreeNodes three = new ThreeNodes(labCluster, report);
       three.firstValue();
+      report.conclude("A majority elected a leader, and every node has its value.");
       report.section(
           "Step 2b: the leader stops (Ctrl-C)",
           "Without heartbeats, a follower's election timeout expires. The two remaining",
           "nodes are a majority, so they can elect a leader and commit entries.");
       long old = three.loseLeader(ThreeNodes.StopMode.CTRL_C).old();
+      report.conclude("The cluster keeps working without its first leader.");
       report.section(
           "Step 2c: the old leader restarts",
           "Every node starts as a follower. The current leader sends it the entries",
           "that it missed, which does not require an election.");
       three.restartOldLeader(old);
       three.checkFileFormats();
+      report.conclude("The old leader is a follower and has the value that it missed.");
     }
     checkNoProcessesLeft("");
     transcripts("", true);
@@ -111,6 +114,7 @@ public final class AutoRun {
       three.secondLoss();
       three.bothReturn();
       three.checkFileFormats();
+      report.conclude("One node cannot commit, and two crashes lost no committed value.");
     }
     checkNoProcessesLeft("kill9");
     transcripts("kill9", false);
@@ -127,9 +131,12 @@ public final class AutoRun {
       FiveNodes five = new FiveNodes(labCluster, report);
       labCluster.startAll();
       five.staleValue();
+      report.conclude("A linearizable read never returns a stale value.");
       five.minority();
+      report.conclude("An isolated leader cannot commit, and its entry is overwritten.");
       five.deletedMirror();
       five.corruptStore();
+      report.conclude("A node reports a deleted file, and does not start with a corrupt log.");
     }
     checkNoProcessesLeft("five");
   }

@@ -61,6 +61,7 @@ final class FiveNodes {
     long away = labCluster.aliveExcept(leader.node()).getFirst();
     labCluster.kill(away);
     labCluster.put(leader.node(), VARIABLE, NEW);
+    report.event("Node " + away + " is killed, misses the write of " + NEW + ", and restarts.");
     labCluster.cluster().start(away);
     readAtReturn(away);
     everyStateIs(NEW);
@@ -148,7 +149,7 @@ final class FiveNodes {
   void minority() throws IOException, InterruptedException {
     IsolatedLeader cut = isolateLeader();
     long old = cut.node();
-    report.print("     node " + old + " is isolated with an uncommitted entry");
+    report.event("Node " + old + ", the leader, is isolated with an uncommitted entry.");
     List<Long> others = labCluster.aliveExcept(old);
     long leader =
         Poll.value("an election in the majority", () -> labCluster.leaderAmong(others)).node();
@@ -160,6 +161,7 @@ final class FiveNodes {
             "nothing applied",
             "node " + old + " did not apply its entry, and the majority elected node " + leader));
     labCluster.cluster().healPartitions();
+    report.event("Node " + old + " is reconnected.");
     Optional<ClientException> failure = cut.reply().join();
     report.check(
         new Fact(
@@ -225,6 +227,7 @@ final class FiveNodes {
     long node = labCluster.cluster().aliveIds().getLast();
     Path file = labCluster.layout().mirrors(node).state();
     Files.delete(file);
+    report.event("The .state_machine file of node " + node + " is deleted while the node runs.");
     String pid = Long.toString(labCluster.cluster().process(node).pid());
     report.await(
         Requirement.LC_17,
@@ -251,6 +254,7 @@ final class FiveNodes {
     Path segment = segment(labCluster.layout().store(node));
     int printed = labCluster.errors(node).length();
     flip(segment);
+    report.event("Node " + node + " is killed, and restarted with one bit of its log flipped.");
     int code = labCluster.spawn(node).awaitExit();
     String output = labCluster.errors(node).substring(printed).lines().findFirst().orElse("");
     flip(segment);

@@ -42,6 +42,7 @@ public final class LogRepairDemo {
     List<String> options = List.of("--no-demo", "--one-step", Double.toString(stepSeconds));
     try (LabCluster labCluster = built(plan, DIRECTORY_ONE_STEP, options)) {
       new LogRepairScenario(labCluster, report).run(true, Math.round(stepSeconds * 1_000));
+      report.conclude("The leader finds the last matching entry and replaces everything after it.");
     }
   }
 
@@ -54,9 +55,11 @@ public final class LogRepairDemo {
         "Later it compacts its log, and followers that lag need a snapshot.");
     try (LabCluster labCluster = built(plan, DIRECTORY_HINTS, SnapshotScenario.OPTIONS)) {
       new LogRepairScenario(labCluster, report).run(false, 0);
+      report.conclude("Hints let the leader skip conflicting entries instead of probing each one.");
       SnapshotScenario path = new SnapshotScenario(labCluster, report);
       path.emptyDisk(EMPTY);
       path.laggingNode(labCluster.aliveExcept(labCluster.leader().node()).getLast());
+      report.conclude("A follower that needs discarded entries receives a snapshot.");
     }
   }
 

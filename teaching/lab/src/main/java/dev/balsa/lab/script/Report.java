@@ -15,13 +15,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Prints one line per check to the terminal and to a transcript, and counts the results.
- * Thread-safe.
+ * Prints what happens, each step's conclusion and every failure. A transcript also has one line for
+ * each check that passes. Thread-safe.
  *
  * <p>The transcript is flushed after each line, so an interrupted run loses no output.
  */
 public final class Report implements AutoCloseable {
   private static final int LINE_CHARACTERS_MAX = 2_000;
+  private static final String EVENT = "   - ";
 
   /** A wait that exceeds this time, not counting deliberate pauses, is mentioned in a note. */
   private static final long SLOW_MILLIS = 3_000;
@@ -31,6 +32,7 @@ public final class Report implements AutoCloseable {
   private final long begunNanos = System.nanoTime();
   private final List<Requirement> unmet = new ArrayList<>();
   private int passed;
+  private int earlierFailures;
 
   /**
    * Opens a new transcript.
@@ -51,8 +53,9 @@ public final class Report implements AutoCloseable {
     }
   }
 
-  /** Prints a heading and the lines that explain the checks below it. */
+  /** Prints a heading and the lines that explain the events below it. */
   public synchronized void section(String title, String... explanation) {
+    earlierFailures = failures();
     print("");
     print(title);
     for (String line : explanation) {
@@ -67,13 +70,25 @@ public final class Report implements AutoCloseable {
     transcript.println(text);
   }
 
+  /** Prints something that has happened to the cluster. */
+  void event(String text) {
+    print(EVENT + text);
+  }
+
+  /** Prints what a step has shown, unless a check of the current section has failed. */
+  synchronized void conclude(String text) {
+    if (failures() == earlierFailures) {
+      print("ok   " + text);
+    }
+  }
+
   /** Prints a remark about the run that is not a failure, such as an additional election. */
   public void note(String text) {
     print("note " + text);
   }
 
   /**
-   * Waits until a check passes, and prints its outcome.
+   * Waits until a check passes, and reports its outcome.
    *
    * @throws IOException if it does not pass within the timeout of {@link Poll}
    */
@@ -82,7 +97,7 @@ public final class Report implements AutoCloseable {
     await(requirement, 0, () -> probe.now().evaluate());
   }
 
-  /** Waits for an outcome that follows a deliberate pause, prints it, and returns its text. */
+  /** Waits for an outcome that follows a deliberate pause, reports it, and returns its text. */
   String await(Requirement requirement, long pauseMillis, Poll.Probe<Outcome> probe)
       throws IOException, InterruptedException {
     long begun = System.nanoTime();
@@ -97,18 +112,18 @@ public final class Report implements AutoCloseable {
             });
     check(requirement, outcome);
     long millis = (System.nanoTime() - begun) / 1_000_000;
-    if (millis > pauseMillis + SLOW_MILLIS) {
+    if (requirement.isNarrated() && millis > pauseMillis + SLOW_MILLIS) {
       note("That took " + millis / 1_000 + " s, which is slower than usual but correct.");
     }
     return outcome.text();
   }
 
-  /** Evaluates a check and prints its outcome. */
+  /** Evaluates a check and reports its outcome. */
   public void check(Criterion criterion) {
     check(criterion.requirement(), criterion.evaluate());
   }
 
-  /** Prints the outcome of a check. */
+  /** Reports the outcome of a check. */
   public synchronized void check(Requirement requirement, Outcome outcome) {
     if (outcome.passed()) {
       passed++;
@@ -119,7 +134,20 @@ public final class Report implements AutoCloseable {
     if (text.length() > LINE_CHARACTERS_MAX) {
       text = text.substring(0, LINE_CHARACTERS_MAX) + " …";
     }
-    print((outcome.passed() ? "ok   " : "FAIL ") + requirement.title() + ": " + text);
+    if (!outcome.passed()) {
+      print("FAIL " + requirement.title() + ": " + text);
+      return;
+    }
+    transcript.println("ok   " + requirement.title() + ": " + text);
+    if (requirement.isNarrated()) {
+      out.println(EVENT + sentence(text));
+    }
+  }
+
+  private static String sentence(String text) {
+    return Character.toUpperCase(text.charAt(0))
+        + text.substring(1)
+        + (text.endsWith(".") ? "" : ".");
   }
 
   /** Returns the requirement of each failed check, oldest first. */
@@ -136,7 +164,9 @@ public final class Report implements AutoCloseable {
   public synchronized void summary() {
     double seconds = (System.nanoTime() - begunNanos) / 1e9;
     print("");
-    print(String.format(Locale.ROOT, "%d passed, %d failed, %.1f s", passed, failures(), seconds));
+    print(
+        String.format(
+            Locale.ROOT, "Checks: %d passed, %d failed, %.1f s", passed, failures(), seconds));
   }
 
   @Override

@@ -36,6 +36,7 @@ public final class StartupChecks {
   /** Starts the last node and checks that it cannot become the leader alone. */
   public void oneAlone() throws IOException, InterruptedException {
     labCluster.startAndAwait(labCluster.layout().nodes().getLast());
+    report.event("Node " + labCluster.layout().size() + " starts alone.");
     Poll.watch(ThreeNodes.NO_LEADER_MILLIS);
     report.check(
         new LeadershipChecks.NoLeader(
@@ -52,7 +53,7 @@ public final class StartupChecks {
         0,
         () ->
             Outcome.pass(
-                "two nodes elected node "
+                "node 1 started too, and the two elected node "
                     + labCluster.leaderAmong(labCluster.cluster().aliveIds()).node()));
     labCluster.startAll();
   }

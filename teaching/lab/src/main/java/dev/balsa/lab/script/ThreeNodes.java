@@ -140,6 +140,11 @@ public final class ThreeNodes {
   }
 
   private void stop(long node, StopMode stopMode) throws IOException, InterruptedException {
+    report.event(
+        "Node "
+            + node
+            + ", the leader, is "
+            + (stopMode == StopMode.KILL ? "killed." : "stopped."));
     if (stopMode == StopMode.KILL) {
       labCluster.kill(node);
       return;
@@ -198,7 +203,7 @@ public final class ThreeNodes {
    * changes nothing.
    */
   public void secondLoss() throws IOException, InterruptedException {
-    labCluster.kill(labCluster.leader().node());
+    stop(labCluster.leader().node(), StopMode.KILL);
     List<Long> alive = labCluster.cluster().aliveIds();
     long last = alive.getFirst();
     Poll.until("the loss of the leader", () -> labCluster.files(last).leader().equals("None"));
@@ -219,7 +224,7 @@ public final class ThreeNodes {
             Requirement.LC_29,
             rejected,
             "a rejection with a reason",
-            "the client received " + LabCluster.describe(failure)));
+            "a client that tried to write received " + LabCluster.describe(failure)));
     NodeFiles after = labCluster.files(last);
     boolean same = before.log().equals(after.log()) && before.state().equals(after.state());
     report.check(
@@ -236,6 +241,7 @@ public final class ThreeNodes {
   /** Restarts both stopped nodes, and checks that all nodes end with the second value. */
   public void bothReturn() throws IOException, InterruptedException {
     labCluster.startAll();
+    report.event("Both stopped nodes are restarted.");
     report.await(Requirement.LC_19, labCluster::oneLeader);
     Poll.watch(plan.pauseMillis() + 500);
     report.await(Requirement.LC_33, () -> labCluster.everyStateIs(plan.variable(), plan.second()));

@@ -6,13 +6,14 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /** The files of a working directory that are part of a submission. */
 final class DirectorySubmissionFiles implements SubmissionFiles {
   private final Path directory;
-  private final Set<String> files = new TreeSet<>();
+  private final Map<String, Path> files = new TreeMap<>();
 
   DirectorySubmissionFiles(Path directory) throws IOException {
     this.directory = directory;
@@ -22,19 +23,24 @@ final class DirectorySubmissionFiles implements SubmissionFiles {
       for (Path each : all) {
         String name = String.valueOf(each.getFileName());
         if (ArchiveFiles.belongs(name)) {
-          files.add(name);
+          files.put(name, each);
         }
       }
     }
   }
 
+  /** Adds a file from another directory. */
+  void add(Path file) {
+    files.put(String.valueOf(file.getFileName()), file);
+  }
+
   @Override
   public Set<String> files() {
-    return files;
+    return files.keySet();
   }
 
   @Override
   public InputStream open(String file) throws IOException {
-    return Files.newInputStream(directory.resolve(file));
+    return Files.newInputStream(files.getOrDefault(file, directory.resolve(file)));
   }
 }

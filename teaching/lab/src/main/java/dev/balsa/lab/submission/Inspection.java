@@ -65,9 +65,14 @@ public record Inspection(
     return ofDirectory(directory, Course.of(directory));
   }
 
-  /** Checks a directory against the given course profile. */
-  public static Inspection ofDirectory(Path directory, Course course) throws IOException {
-    return of(new DirectorySubmissionFiles(directory), course);
+  /**
+   * Checks a directory, and any files that are submitted with it, against the given course profile.
+   */
+  public static Inspection ofDirectory(Path directory, Course course, Path... otherFiles)
+      throws IOException {
+    DirectorySubmissionFiles files = new DirectorySubmissionFiles(directory);
+    List.of(otherFiles).forEach(files::add);
+    return of(files, course);
   }
 
   /**

@@ -66,7 +66,7 @@ class SixAreasTest {
   }
 
   @Test
-  void showsFilesBesideNodes() {
+  void showsFilesAtFullWidth() {
     ClusterScreen areas = new ClusterScreen(" lab watch", List.of(), three(), 0, true, " q quit");
     assertThat(draw(areas, 80, 24)).isEqualTo(Snapshot.FILES);
   }
@@ -80,12 +80,17 @@ class SixAreasTest {
   }
 
   @Test
-  void olderLogEntryIsShownCompletelyOrNotAtAll() {
-    NodeFiles files = new NodeFiles(1, "old entry\nnew entry\n", "", "", "");
-    NodeDisplay node = new NodeDisplay(1, "", "", null, files);
-    int otherFiles = node.fileLines(5, 99).size() - 4;
-    assertThat(node.fileLines(5, otherFiles + 3)).hasSize(otherFiles + 2).endsWith("new", "entry");
-    assertThat(node.fileLines(5, otherFiles + 4)).endsWith("old", "entry", "new", "entry");
+  void omittedLogEntriesAreCounted() {
+    NodeDisplay node = new NodeDisplay(1, "", "", null, new NodeFiles(1, "a\nb\nc\n", "", "", ""));
+    assertThat(node.fileLines(80, 4))
+        .map(String::strip)
+        .endsWith(".log           ... 2 earlier lines", "c");
+    assertThat(node.fileLines(80, 5)).map(String::strip).endsWith(".log           a", "b", "c");
+  }
+
+  @Test
+  void allKeysFitTheSmallestTerminal() {
+    assertThat(Controls.KEYS).hasSizeLessThanOrEqualTo(ClusterScreen.COLUMNS_MIN);
   }
 
   @Test

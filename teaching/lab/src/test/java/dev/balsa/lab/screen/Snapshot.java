@@ -33,28 +33,28 @@ final class Snapshot {
   static final String FILES =
       """
        lab watch
-      -- node 1 127.0.0.1:8000 LEADER -------+-- cat 127.0.0.1_8000.* ----------------
-      running, pid 4711                      |.storage {"term": 2, "voted_for":
-      term 2, voted for 127.0.0.1:8000       |"127.0.0.1:8000"}
-      last index 3, commit 3, applied 3      |.state_machine {"VARIABLE":
-      {"VARIABLE": "somerandomhack"}         |"somerandomhack"}
-      sending heartbeats                     |{"term": 2, "command": {"VARIABLE":
-                                             |"somerandomhack"}}
-                                             |
-      -- node 2 127.0.0.1:8001 FOLLOWER -----+-- cat 127.0.0.1_8001.* ----------------
-      running, pid 4712                      |.storage {"term": 2, "voted_for": null}
-      term 2, no vote                        |.state_machine {"VARIABLE":
-      last index 3, commit 3, applied 3      |"somerandomhack"}
-      {"VARIABLE": "somerandomhack"}         |{"term": 2, "command": {"VARIABLE":
-      leader: node 1, heard 40 ms ago        |"somerandomhack"}}
-                                             |
-      -- node 3 127.0.0.1:8002 --------------+-- cat 127.0.0.1_8002.* ----------------
-      not started                            |.storage
-      no term yet                            |.state_machine
-                                             |
-                                             |
-                                             |
-                                             |
+      -- node 1 127.0.0.1:8000 LEADER (running, pid 4711) ----------------------------
+      .storage       {"term": 2, "voted_for": "127.0.0.1:8000"}
+      .state_machine {"VARIABLE": "somerandomhack"}
+      .log           {"term": 2, "command": {"VARIABLE": "somerandomhack"}}
+
+
+
+      -- node 2 127.0.0.1:8001 FOLLOWER (running, pid 4712) --------------------------
+      .storage       {"term": 2, "voted_for": null}
+      .state_machine {"VARIABLE": "somerandomhack"}
+      .log           {"term": 2, "command": {"VARIABLE": "somerandomhack"}}
+
+
+
+      -- node 3 127.0.0.1:8002 (not started) -----------------------------------------
+      .storage
+      .state_machine
+      .log
+
+
+
+
        q quit
       """;
 
