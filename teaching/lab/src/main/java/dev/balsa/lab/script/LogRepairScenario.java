@@ -100,7 +100,8 @@ final class LogRepairScenario {
             "alone, node 3 has %d uncommitted entries in its .log and the state %s"
                 .formatted(lines(before, LOST), before.stateFields())));
     labCluster.startAndAwait(LEADER);
-    report.await(Requirement.LC_37, pauseMillis * CONFLICTING, this::equalLogs);
+    long millis = pauseMillis * CONFLICTING;
+    Poll.value("the repair", millis, () -> Poll.require(equalLogs().passed(), "the logs differ"));
     report.await(Requirement.LC_38, () -> committed(before));
     // Each new leader starts its search at the end of its log, and adds a no-op entry to that log.
     long terms = labCluster.leader().term() - LEADER_TERMS.getLast();
@@ -114,6 +115,7 @@ final class LogRepairScenario {
     labCluster.files(FOLLOWER).consoleLines().stream()
         .filter(line -> line.contains(Narrator.CONFLICT))
         .forEach(line -> report.print("     node 3: " + line));
+    report.await(Requirement.LC_37, 0, this::equalLogs);
     if (terms == 1) {
       probes(logged, oneStep);
     } else {

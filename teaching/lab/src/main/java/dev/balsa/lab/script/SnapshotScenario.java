@@ -76,7 +76,6 @@ final class SnapshotScenario {
   }
 
   private void caughtUp(long node, String what) throws IOException, InterruptedException {
-    report.await(Requirement.LC_39, 0, () -> equalStates(node, what));
     String sends = Narrator.SENDS + labCluster.layout().address(node);
     Poll.until(
         "a leader to log '" + sends + "'",
@@ -85,6 +84,7 @@ final class SnapshotScenario {
         Requirement.LC_39,
         0,
         () -> Outcome.pass("node " + node + ": " + lastLine(node, Narrator.INSTALLED)));
+    report.await(Requirement.LC_39, 0, () -> equalStates(node, what));
   }
 
   private Outcome equalStates(long node, String what) throws IOException {
