@@ -276,8 +276,8 @@ def code(workspace, browser):
     workspace.balsa("lab", "code", "--dir", "my-raft")
     solution = (ROOT / "teaching/lab/src/test/solutions/batches.txt").read_text("utf-8")
     (workspace.directory / "my-raft/MyRaft.java").write_text(solution.replace("votedFor = from;", ""), "utf-8")
-    report = Terminal(workspace).run("./balsa lab code --dir my-raft").expect("Node 1 voted for nodes 3 and 2").string
-    save(draw(browser, [("", report)], 68, "^(Election Safety|One vote per term)"), "lab-code.png")
+    report = Terminal(workspace).run("./balsa lab code --dir my-raft").expect("(?s)Node 2 voted for node 3.*Watch these moves").string
+    save(draw(browser, [("", report)], 80, "^(Election Safety|The call in move)"), "lab-code.png")
     with open_page(browser, (workspace.directory / "my-raft/replay.html").as_uri(), 1280, 720) as page:
         page.locator("#story", has_text="Election Safety").wait_for()
         save_page(page, "lab-code-replay.png")

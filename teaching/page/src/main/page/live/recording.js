@@ -52,7 +52,7 @@ const REQUIRED_FIELDS = {
   refused: ['node', 'leader'], received: ['node', 'from'], explained: ['node', 'lines'], facts: ['node'],
   file: ['node', 'name'], log: ['node', 'entries'], members: ['members'], unobserved: ['node'], continued: ['nanos'],
   'restore-snapshot': ['node', 'index'], send: ['message', 'from', 'to', 'term'], lost: ['from', 'to'], cut: ['from', 'to'], mended: ['from', 'to'],
-  progress: ['node', 'followers'], move: ['text'], printed: ['node', 'text'],
+  progress: ['node', 'followers'], move: ['text'], call: ['lines'], printed: ['node', 'text'],
 };
 
 function parse(text, number) {

@@ -38,12 +38,14 @@ export class ReplayPanel {
     const { stage, passed, title, detail, cause, causeMove } = replay.result;
     Object.assign(this, { replay, number: undefined, earlier: new States(replay.lines, replay.members) });
     this.buttons = replay.moves.map(({ text }, number) => html('button', { onclick: () => this.#show(number) },
-      html('b', { class: cause && number === causeMove ? 'no' : '' }, `${number || ''}`), text));
+      html('b', { class: !passed && number === causeMove ? 'no' : '' }, `${number || ''}`), text));
     byId('story').replaceChildren(
       html('p', { class: `verdict ${passed ? 'good' : 'bad'}` }, `${passed ? replayTexts.passed : replayTexts.failed} · ${stage}`),
       html('h2', {}, title || replayTexts.healthy),
       html('p', {}, detail),
       ...cause ? [html('p', { class: 'why' }, html('b', {}, replayTexts.cause(causeMove)), ' ', cause)] : [],
+      ...causeMove > 0 && causeMove < replay.moves.length - 1
+        ? [html('p', {}, html('button', { id: 'cause', onclick: () => this.#show(causeMove) }, replayTexts.showCall(causeMove)))] : [],
       html('ol', { class: 'moves', 'aria-label': replayTexts.moves }, ...this.buttons.map(button => html('li', {}, button))));
     this.playback.show(replay);
     this.#show(replay.moves.length - 1);
@@ -109,7 +111,10 @@ export class ReplayPanel {
     const printed = this.replay.moves[this.number].printed.filter(line => line.micros <= now);
     const row = ([name, values]) => html('tr', {}, html('th', { scope: 'row' }, name), ...values.map((value, place) =>
       html('td', {}, html(value === this.before.get(name)?.[place] || value === undefined ? 'span' : 'mark', {}, `${value ?? '–'}`))));
+    const call = this.replay.moves[this.number].call?.map(line => line.split(/(?<=^\w+:)/));
     byId('moves').replaceChildren(
+      ...call ? [html('h3', {}, html('b', {}, replayTexts.call), html('span', {}, replayTexts.entries)),
+        html('div', { id: 'call' }, ...call.map(([label, ...text]) => html('p', {}, html('b', {}, label), ...text)))] : [],
       html('h3', {}, html('b', {}, replayTexts.state), html('span', {}, replayTexts.changed)),
       html('table', { class: 'state' },
         html('thead', {}, html('tr', {}, html('th', { class: 'corner' }, texts.nodeColumn),

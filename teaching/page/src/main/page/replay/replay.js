@@ -8,7 +8,7 @@ export const MOVE_MICROS = 100;
 export class Replay {
   isReadOnly = true;
   begin = 0;
-  /** Each move's `text`, `printed` lines and `end` time. Move 0 is the start of the cluster. */
+  /** Each move's `text`, `printed` lines and `end` time, and its `call` if it is one handler call. Move 0 is the start of the cluster. */
   moves = [{ text: replayTexts.start, printed: [], end: 0 }];
 
   /** @param head the header of a recording that has a `replay` field */
@@ -17,6 +17,7 @@ export class Replay {
     for (const line of lines) {
       if (line.kind === 'move') this.moves.push({ text: line.text, printed: [] });
       if (line.kind === 'printed') this.moves.at(-1).printed.push(line);
+      if (line.kind === 'call') this.moves.at(-1).call = line.lines;
       /* A message starts on its way as soon as it is sent, so that it is clear of its sender when the move ends. */
       if (line.kind === 'send') line.departs = line.micros - (line.arrives - line.micros) * 2 / 3;
       line.micros += (this.moves.length - 1) * MOVE_MICROS;

@@ -7,6 +7,9 @@ export const replayTexts = {
   failed: 'Failed',
   healthy: 'This is a healthy run.',
   cause: number => number ? `First mistake, in move ${number}:` : 'First mistake:',
+  showCall: number => `Show the call in move ${number}`,
+  call: 'Handler call',
+  entries: 'entries are term:command',
   moves: 'Moves',
   start: 'The cluster starts.',
   position: (number, count) => number ? `Move ${number} of ${count}` : 'Before move 1',
@@ -22,6 +25,7 @@ export const replayTexts = {
   happened: {
     ...texts.happened,
     move: '',
+    call: '',
     candidate: (id, term) => `*Node ${id}* becomes a candidate in term ${term}.`,
     committed: (index, id) => `*Node ${id}* considers entry ${index} *committed*.`,
     differs: id => `*Node ${id}* has rejected AppendEntries.`,

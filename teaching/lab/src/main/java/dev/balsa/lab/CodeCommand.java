@@ -161,6 +161,14 @@ final class CodeCommand extends SubmissionCommands.SubmissionCommand {
                   + ".\n"
                   + result.cause());
     }
+    if (!result.call().isEmpty()) {
+      out().println("\nThe call in move " + result.causeMove() + " (entries are term:command):");
+      for (String line : result.call()) {
+        String[] parts = line.split(" ", 2);
+        String wrapped = parts[1].replaceAll("(.{1,66})(?: |$)", "$1\n").indent(12).strip();
+        out().printf("  %-10s%s%n", parts[0], wrapped);
+      }
+    }
   }
 
   /** Returns the path of the file, or "" if the page is unavailable, which fails no stage. */
@@ -187,6 +195,7 @@ final class CodeCommand extends SubmissionCommands.SubmissionCommand {
         .text("title", result.title())
         .text("detail", result.detail())
         .text("cause", result.cause())
+        .array("call", result.call().stream().map(JsonWriter::quoted).toList())
         .array("moves", result.moves().stream().map(JsonWriter::quoted).toList())
         .end();
   }

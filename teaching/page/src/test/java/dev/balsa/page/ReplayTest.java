@@ -105,6 +105,14 @@ final class ReplayTest {
   }
 
   @Test
+  void showsTheFaultyCall() throws InterruptedException {
+    chromium.value("document.getElementById('cause').click()");
+    assertShows(Integer.parseInt(chromium.value("lines[0].replay.causeMove")));
+    assertThat(text("#call p"))
+        .containsSubsequence("RequestVote[", "Before: ", "After: ", "voteGranted=true");
+  }
+
+  @Test
   void playsFromTheChosenMoveToTheEnd() throws InterruptedException {
     chromium.value(
         "document.querySelectorAll('.moves button')[%d].click()".formatted(moveCount - 2));

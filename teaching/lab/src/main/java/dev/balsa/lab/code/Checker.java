@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -116,7 +117,11 @@ public record Checker(Path jdk) {
         new FutureTask<>(() -> {
           try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-              results.add(JSON.readValue(line, StageResult.class));
+              StageResult result = JSON.readValue(line, StageResult.class);
+              if (isComplete(results, last) || result.stage() != Stage.of(results.size() + 1)) {
+                throw new IOException("a result is out of order");
+              }
+              results.add(result);
               listener.accept(results.getLast());
             }
           }
@@ -126,7 +131,16 @@ public record Checker(Path jdk) {
     boolean hasEnded = awaitEnd(process);
     process.toHandle().destroyForcibly();
     readerThread.join();
-    if (results.isEmpty() || (results.getLast().passed() && results.getLast().stage() != last)) {
+    // A JVM that was stopped may have written only a part of its next result.
+    if (reader.state() == Future.State.FAILED && (hasEnded || isComplete(results, last))) {
+      Finding finding =
+          new Finding(
+              "The results are invalid",
+              "The check printed something other than one result per stage, in order. No stage counts.");
+      results.clear();
+      results.add(StageResult.rejected(Stage.ELECTION, finding));
+      listener.accept(results.getLast());
+    } else if (!isComplete(results, last)) {
       Finding finding =
           hasEnded
               ? new Finding(
@@ -137,13 +151,19 @@ public record Checker(Path jdk) {
                       + Printable.of(Files.readString(errors, StandardCharsets.ISO_8859_1), 500))
               : new Finding(
                   "The check takes too long",
-                  "It was stopped after "
+                  "It reached the limit of "
                       + CPU_TIME_MAX.toMinutes()
-                      + " minutes of CPU time. Look for an expensive call or loop in a handler.");
+                      + " minutes of CPU time or "
+                      + ELAPSED_TIME_MAX.toMinutes()
+                      + " minutes in all.");
       results.add(StageResult.rejected(Stage.of(results.size() + 1), finding));
       listener.accept(results.getLast());
     }
     return results;
+  }
+
+  private static boolean isComplete(List<StageResult> results, Stage last) {
+    return !results.isEmpty() && (!results.getLast().passed() || results.getLast().stage() == last);
   }
 
   /** The limit is on CPU time, so that a busy machine does not fail a correct solution. */

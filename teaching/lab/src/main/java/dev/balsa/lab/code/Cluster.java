@@ -2,6 +2,7 @@ package dev.balsa.lab.code;
 
 import dev.balsa.core.safety.SafetyProperties;
 import dev.balsa.core.safety.Violation;
+import dev.balsa.lab.raft.AppendEntries;
 import dev.balsa.lab.raft.RequestVote;
 import dev.balsa.lab.raft.RequestVoteResponse;
 import java.util.ArrayList;
@@ -21,8 +22,6 @@ final class Cluster {
 
   private static final int IN_FLIGHT_MAX = 2_000;
   private static final int STEPS_MAX = 200;
-  private static final List<String> LUNCHES =
-      List.of("pizza", "ramen", "tacos", "curry", "salad", "sushi", "pasta", "dosa");
 
   private final Stage stage;
   private final List<StudentNode> nodes = new ArrayList<>();
@@ -33,7 +32,12 @@ final class Cluster {
   private final List<Envelope> delayed = new ArrayList<>();
   private List<Envelope> inFlight = new ArrayList<>();
   private List<Integer> cutOff = List.of();
-  private int commands;
+
+  /** For each node, the number of its last call for a message from each peer, or from none (0). */
+  private final int[][] lastCalls;
+
+  private int calls;
+  private int faultyCall;
   private @Nullable Finding departure;
   private int departureMove;
   private @Nullable Finding failure;
@@ -52,7 +56,7 @@ final class Cluster {
 
     default void delivering() {}
 
-    default void running(StudentNode node, Move.Kind cause, @Nullable Envelope received) {}
+    default void running(StudentNode node, Move cause, @Nullable Envelope received) {}
 
     default void turned(StudentNode node, Turn turn) {}
 
@@ -68,12 +72,14 @@ final class Cluster {
   Cluster(Solution solution, Stage stage, int size, Observer observer) {
     this.stage = stage;
     this.observer = observer;
+    this.lastCalls = new int[size + 1][size + 1];
     this.rules = new Figure2(stage, size, this::departed);
     for (int id = 1; id <= size; id++) {
       nodes.add(new StudentNode(id, size, solution));
     }
     try {
-      nodes.forEach(node -> turn(node, Move.Kind.RESTART, null, node::start));
+      nodes.forEach(
+          node -> turn(node, new Move(Move.Kind.RESTART, node.id(), 0), null, node::start));
     } catch (Finding.Failure thrown) {
       failure = thrown.finding();
     }
@@ -112,9 +118,38 @@ final class Cluster {
     return isLeftToLastStage ? null : departure;
   }
 
-  /** Returns the number of the move in which the departure occurred, from 1. */
-  int departureMove() {
-    return departureMove;
+  /** Returns the number of the move that contains the {@link #faultyCall}, from 1. */
+  int faultyMove() {
+    return departure == null ? moves.size() : departureMove;
+  }
+
+  /** Returns the number of calls of handlers and constructors so far. */
+  int calls() {
+    return calls;
+  }
+
+  /**
+   * Returns the number of the call that a report shows, from 1: the one that departed from Figure
+   * 2, or else the one that failed or made no progress. Returns 0 if there is no finding.
+   */
+  int faultyCall() {
+    if (failure() == null && departure() == null) {
+      return 0;
+    }
+    return faultyCall == 0 ? calls : faultyCall;
+  }
+
+  /** Returns the number of a node's last call for a message from a peer, or from none (0). */
+  int lastCall(int node, int from) {
+    return lastCalls[node][from];
+  }
+
+  /** Returns a failure for a lack of progress that an earlier call shows best. */
+  Finding.Failure stalled(int call, Finding finding) {
+    if (departure == null) {
+      faultyCall = call;
+    }
+    return new Finding.Failure(finding);
   }
 
   /** Plays a move, unless the run has failed or the move is not possible in the current state. */
@@ -149,8 +184,8 @@ final class Cluster {
       case STEP -> deliver();
       case RUN -> deliverAll();
       case TIMEOUT, HEARTBEAT -> expireTimer(node(move));
-      case WRITE -> write(node(move));
-      case RESTART -> turn(node(move), move.kind(), null, node(move)::start);
+      case WRITE -> write(move);
+      case RESTART -> turn(node(move), move, null, node(move)::start);
       case ISOLATE -> partition(List.of(move.node()));
       case PARTITION -> partition(List.of(move.node(), move.other()));
       case HEAL -> partition(List.of());
@@ -193,30 +228,36 @@ final class Cluster {
   /** Expires a leader's heartbeat timer, or another node's election timer. */
   void expireTimer(StudentNode node) {
     if (node.state().isLeader()) {
-      turn(node, Move.Kind.HEARTBEAT, null, node.server()::onHeartbeatTimeout);
+      turn(
+          node,
+          new Move(Move.Kind.HEARTBEAT, node.id(), 0),
+          null,
+          node.server()::onHeartbeatTimeout);
     } else {
-      turn(node, Move.Kind.TIMEOUT, null, node.server()::onElectionTimeout);
+      turn(node, new Move(Move.Kind.TIMEOUT, node.id(), 0), null, node.server()::onElectionTimeout);
     }
   }
 
-  /** Sends a leader a command that differs from all earlier ones, and returns the command. */
-  String write(StudentNode leader) {
-    int round = commands / LUNCHES.size();
-    String command = LUNCHES.get(commands++ % LUNCHES.size()) + (round == 0 ? "" : round + 1);
-    turn(leader, Move.Kind.WRITE, null, () -> leader.server().onClientCommand(command));
-    return command;
+  /** Sends a leader a command, which may equal an earlier one. */
+  void write(Move move) {
+    StudentNode leader = node(move);
+    rules.requested(leader.id(), move.command());
+    turn(leader, move, null, () -> leader.server().onClientCommand(move.command()));
   }
 
   /** Delivers messages until none is in flight. */
   void deliverAll() {
     for (int step = 0; !inFlight.isEmpty(); step++) {
       if (step == STEPS_MAX) {
-        throw new Finding.Failure(
+        // A node must reply, so it is the sender of the requests that prolongs an exchange.
+        Envelope last = inFlight.getLast();
+        boolean isRequest =
+            last.message() instanceof RequestVote || last.message() instanceof AppendEntries;
+        throw stalled(
+            isRequest ? lastCall(last.from(), last.to()) : lastCall(last.to(), last.from()),
             Finding.of(
                 FLOOD,
-                "the nodes were still sending after %d deliveries, although no timer"
-                    + " expired. Watch which request is repeated, and why its response does not"
-                    + " end the exchange",
+                "the nodes were still sending after %d deliveries, although no timer expired",
                 STEPS_MAX));
       }
       deliver();
@@ -231,9 +272,9 @@ final class Cluster {
       StudentNode node = nodes.get(envelope.to() - 1);
       turn(
           node,
-          Move.Kind.STEP,
+          Move.STEP,
           envelope,
-          () -> node.server().onMessage(envelope.from(), envelope.message()));
+          () -> node.server().onMessage(envelope.from(), envelope.copyOfMessage()));
     }
   }
 
@@ -246,8 +287,7 @@ final class Cluster {
       throw new Finding.Failure(
           Finding.of(
               FLOOD,
-              "more than %,d messages are in flight. Does each message cause several new"
-                  + " ones? The last one came from node %d",
+              "more than %,d messages are in flight. The last one came from node %d",
               IN_FLIGHT_MAX,
               envelope.from()));
     }
@@ -255,14 +295,15 @@ final class Cluster {
     observer.sent(envelope);
   }
 
-  private void turn(
-      StudentNode node, Move.Kind cause, @Nullable Envelope received, Runnable handler) {
+  private void turn(StudentNode node, Move cause, @Nullable Envelope received, Runnable handler) {
+    lastCalls[node.id()][received == null ? 0 : received.from()] = ++calls;
     observer.running(node, cause, received);
-    Turn turn = node.run(cause, received, handler);
+    Turn turn = node.run(cause.kind(), received, handler);
     observer.turned(node, turn);
     if (departure == null) {
       rules.check(turn, node.server());
     }
+    node.checkApplied(turn.before());
     checkSafety(turn);
     if (departure != null && observer.endsAtDeparture()) {
       throw new Finding.Failure(departure);
@@ -304,7 +345,9 @@ final class Cluster {
     if (violation.property() == Violation.Property.ONE_VOTE_PER_TERM) {
       departed(Finding.of("One vote per term (§5.2)", "%s", violation.detail()));
     } else {
-      throw new Finding.Failure(Finding.of(violation.property().title(), "%s", violation.detail()));
+      // The properties are checked on commit indexes, whether or not the node has called apply.
+      String detail = violation.detail().replace("applied", "committed");
+      throw new Finding.Failure(Finding.of(violation.property().title(), "%s", detail));
     }
   }
 
@@ -312,6 +355,7 @@ final class Cluster {
     if (departure == null) {
       departure = finding;
       departureMove = moves.size();
+      faultyCall = calls;
       isLeftToLastStage = finding.title().equals(Figure2.FIGURE_8) && stage != Stage.HARD_CASES;
     }
   }

@@ -2,11 +2,14 @@ package dev.balsa.lab.code;
 
 import dev.balsa.lab.raft.AppendEntries;
 import dev.balsa.lab.raft.AppendEntriesResponse;
+import dev.balsa.lab.raft.Environment.PersistentState;
+import dev.balsa.lab.raft.LogEntry;
 import dev.balsa.lab.raft.Message;
 import dev.balsa.lab.raft.RaftServer;
 import dev.balsa.lab.raft.RequestVote;
 import dev.balsa.lab.raft.RequestVoteResponse;
 import dev.balsa.lab.raft.Role;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,13 +35,12 @@ final class Figure2 {
   private static final String REQUEST_VOTE = "Figure 2, RequestVote RPC (§5.2, §5.4)";
   private static final String APPEND_ENTRIES = "Figure 2, AppendEntries RPC (§5.3)";
 
-  /** What a node has heard in its current term, and what it has promised to others. */
+  /** What a node has heard in its current term. */
   private static final class History {
     final Set<Integer> votes = new TreeSet<>();
     final Map<Integer, Integer> acknowledged = new TreeMap<>();
-    int promisedTerm;
-    int promisedVote;
-    int promisedIndex;
+    final List<String> unappendedCommands = new ArrayList<>();
+    boolean knowsLeader;
   }
 
   private final Stage stage;
@@ -53,13 +55,18 @@ final class Figure2 {
     this.histories = Stream.generate(History::new).limit(size).toList();
   }
 
+  /** Notes that a client sends a command to a node. */
+  void requested(int node, String command) {
+    histories.get(node - 1).unappendedCommands.add(command);
+  }
+
   /** Checks one turn. The results after the first departure have no meaning. */
   void check(Turn turn, RaftServer server) {
     History history = histories.get(turn.node() - 1);
     NodeState before = turn.before();
     NodeState after = turn.after();
     if (turn.cause() == Move.Kind.RESTART) {
-      checkRestart(turn, history);
+      checkRestart(turn);
       history.votes.clear();
       return;
     }
@@ -68,17 +75,11 @@ final class Figure2 {
     } else if (after.term() > before.term()) {
       history.votes.clear();
       history.acknowledged.clear();
+      history.knowsLeader = false;
     }
-    if (turn.cause() == Move.Kind.TIMEOUT
-        && (after.term() <= before.term()
-            || after.role() == Role.FOLLOWER
-            || after.votedFor() != turn.node())) {
-      report(
-          CANDIDATES,
-          turn,
-          "must become a candidate, increment currentTerm and vote for itself when its election timer expires");
+    if (turn.cause() == Move.Kind.TIMEOUT) {
+      checkTimeout(turn);
     }
-    history.promisedIndex = Math.min(history.promisedIndex, turn.keptEntries());
     Envelope received = turn.received();
     if (received != null) {
       checkReceived(turn, received, history);
@@ -87,48 +88,89 @@ final class Figure2 {
       report(
           CANDIDATES,
           turn,
-          "became leader with %d of %d votes for term %d, including its own. Count each"
-              + " voter once, and only in the term of its vote",
+          "became leader with %d of %d votes for term %d, including its own",
           1 + history.votes.size(),
           size,
           after.term());
+    } else if (after.role() == Role.CANDIDATE && isMajority(1 + history.votes.size())) {
+      report(CANDIDATES, turn, "has votes from a majority, but did not become the leader");
+    }
+    if (stage.includes(Stage.REPLICATION)
+        && (received == null || !(received.message() instanceof AppendEntries))) {
+      checkOwnEntries(turn, history);
     }
     if (after.isLeader() && stage.includes(Stage.REPLICATION)) {
       checkLeader(turn, history, server);
     }
     for (Envelope envelope : turn.sent()) {
-      checkSent(turn, envelope, history);
+      checkSent(turn, envelope);
+      if (stage.includes(Stage.RESTART)) {
+        checkDurable(turn, envelope.message());
+      }
     }
   }
 
-  private void checkRestart(Turn turn, History history) {
+  private void checkTimeout(Turn turn) {
     NodeState after = turn.after();
-    String advice = ". Call persist() after each change";
-    if (after.term() < history.promisedTerm) {
-      report(
-          STATE,
-          turn,
-          "restarted in term %d, although it had sent a message in term %d%s",
-          after.term(),
-          history.promisedTerm,
-          advice);
-    } else if (after.term() == history.promisedTerm
-        && history.promisedVote != RaftServer.NONE
-        && after.votedFor() != history.promisedVote) {
-      report(
-          STATE,
-          turn,
-          "forgot in a restart that it voted for node %d in term %d%s",
-          history.promisedVote,
-          after.term(),
-          advice);
-    } else if (turn.keptEntries() < history.promisedIndex) {
-      report(
-          STATE,
-          turn,
-          "lost entry %d in a restart, after it had acknowledged or committed it%s",
-          turn.keptEntries() + 1,
-          advice);
+    if (after.role() == Role.FOLLOWER) {
+      report(CANDIDATES, turn, "did not become a candidate when its election timer expired");
+    } else if (after.term() <= turn.before().term()) {
+      report(CANDIDATES, turn, "started an election, but did not increment currentTerm");
+    } else if (after.votedFor() != turn.node()) {
+      report(CANDIDATES, turn, "started an election, but did not set votedFor to its own id");
+    }
+    for (int peer = 1; peer <= size; peer++) {
+      if (peer != turn.node() && firstSent(turn, peer, RequestVote.class) == null) {
+        report(CANDIDATES, turn, "started an election, but sent node %d no RequestVote", peer);
+      }
+    }
+  }
+
+  /** Checks the changes to a log that no leader has requested. */
+  private void checkOwnEntries(Turn turn, History history) {
+    NodeState after = turn.after();
+    int kept = turn.keptEntries();
+    if (kept < turn.before().lastIndex()) {
+      report(APPEND_ENTRIES, turn, "deleted entry %d without a request from a leader", kept + 1);
+    }
+    for (LogEntry entry : after.log().subList(kept, after.lastIndex())) {
+      if (!after.leads(entry.term())) {
+        report(LEADERS, turn, "created an entry of term %d, which it does not lead", entry.term());
+      } else if (!entry.isNoOp() && !history.unappendedCommands.remove(entry.command())) {
+        report(LEADERS, turn, "appended \"%s\" more often than clients sent it", entry.command());
+      }
+    }
+  }
+
+  private void checkRestart(Turn turn) {
+    NodeState after = turn.after();
+    PersistentState disk = turn.disk();
+    String format = "discarded in its constructor the %s that it had read from its disk";
+    if (after.term() < disk.currentTerm()) {
+      report(STATE, turn, format, "currentTerm");
+    } else if (after.term() == disk.currentTerm()
+        && disk.votedFor() != RaftServer.NONE
+        && after.votedFor() != disk.votedFor()) {
+      report(STATE, turn, format, "votedFor");
+    } else if (turn.durableEntries() < disk.log().size()) {
+      report(STATE, turn, format, "entries");
+    }
+  }
+
+  /** A node can crash after any handler, so its disk must hold whatever a message promises. */
+  private void checkDurable(Turn turn, Message message) {
+    String format = "sent %s, but has not persisted %s, which a crash would now erase";
+    boolean isVote =
+        message instanceof RequestVote
+            || (message instanceof RequestVoteResponse vote && vote.voteGranted());
+    if (turn.disk().currentTerm() < message.term()) {
+      report(STATE, turn, format, name(message), "term " + message.term());
+    } else if (isVote && turn.disk().votedFor() != turn.after().votedFor()) {
+      report(STATE, turn, format, name(message), "its vote");
+    } else if (message instanceof AppendEntriesResponse response
+        && response.success()
+        && turn.durableEntries() < lastIndex(response.request())) {
+      report(STATE, turn, format, name(message), "entry " + (turn.durableEntries() + 1));
     }
   }
 
@@ -158,7 +200,7 @@ final class Figure2 {
       report(
           ALL_SERVERS,
           turn,
-          "stepped down as leader of term %d because of %s with term %d, which is not higher",
+          "stepped down as leader of term %d on receiving %s with term %d, which is not higher",
           before.term(),
           name(message),
           message.term());
@@ -166,9 +208,14 @@ final class Figure2 {
         && before.votedFor() != RaftServer.NONE
         && after.votedFor() == RaftServer.NONE) {
       report(STATE, turn, "cleared votedFor, although it is still in term %d", after.term());
+    } else if (after.term() > before.term()
+        && after.votedFor() != RaftServer.NONE
+        && after.votedFor() != received.from()) {
+      report(STATE, turn, "entered term %d with votedFor = %d", after.term(), after.votedFor());
     }
+    history.knowsLeader |= message instanceof AppendEntries && message.term() == after.term();
     switch (message) {
-      case RequestVote request -> checkVote(turn, received.from(), request);
+      case RequestVote request -> checkVote(turn, received.from(), request, history);
       case AppendEntries request -> checkAppend(turn, received.from(), request);
       case RequestVoteResponse response -> {
         if (response.voteGranted() && response.term() == after.term()) {
@@ -183,18 +230,21 @@ final class Figure2 {
     }
   }
 
-  private void checkVote(Turn turn, int candidate, RequestVote request) {
+  private void checkVote(Turn turn, int candidate, RequestVote request, History history) {
     NodeState before = turn.before();
     int lastTerm = before.termAt(before.lastIndex());
     boolean isUpToDate =
         request.lastLogTerm() == lastTerm
             ? request.lastLogIndex() >= before.lastIndex()
             : request.lastLogTerm() > lastTerm;
-    RequestVoteResponse response = response(turn, candidate, RequestVoteResponse.class);
+    RequestVoteResponse response = firstSent(turn, candidate, RequestVoteResponse.class);
     if (response == null) {
       report(REQUEST_VOTE, turn, "did not reply to node %d's RequestVote", candidate);
     } else if (!response.voteGranted()) {
-      if (isUpToDate && request.term() > before.term()) {
+      // A vote is of no use in a term that already has a leader.
+      boolean canVote = before.votedFor() == RaftServer.NONE && !history.knowsLeader;
+      if (isUpToDate
+          && (request.term() > before.term() || (request.term() == before.term() && canVote))) {
         report(
             REQUEST_VOTE,
             turn,
@@ -235,20 +285,19 @@ final class Figure2 {
 
   private void checkAppend(Turn turn, int leader, AppendEntries request) {
     NodeState before = turn.before();
-    AppendEntriesResponse response = response(turn, leader, AppendEntriesResponse.class);
-    if (request.term() < before.term()) {
-      if (response == null
-          || response.success()
-          || turn.hasResetTimer()
-          || turn.after().role() != before.role()
-          || !turn.after().log().equals(before.log())) {
-        report(
-            APPEND_ENTRIES,
-            turn,
-            "is in term %d and received AppendEntries of term %d. It must reply false, and"
-                + " keep its role, its log and its timer",
-            before.term(),
-            request.term());
+    AppendEntriesResponse response = firstSent(turn, leader, AppendEntriesResponse.class);
+    if (response == null) {
+      report(APPEND_ENTRIES, turn, "did not reply to node %d's AppendEntries", leader);
+    } else if (request.term() < before.term()) {
+      String format = "%s, although the request's term %d is lower than its own";
+      if (response.success()) {
+        report(APPEND_ENTRIES, turn, format, "replied true", request.term());
+      } else if (turn.hasResetTimer()) {
+        report(APPEND_ENTRIES, turn, format, "reset its election timer", request.term());
+      } else if (turn.after().role() != before.role()) {
+        report(APPEND_ENTRIES, turn, format, "changed its role", request.term());
+      } else if (!turn.after().log().equals(before.log())) {
+        report(APPEND_ENTRIES, turn, format, "changed its log", request.term());
       }
     } else if (turn.after().role() != Role.FOLLOWER) {
       report(
@@ -260,9 +309,10 @@ final class Figure2 {
       report(
           FOLLOWERS,
           turn,
-          "received AppendEntries from the current leader, but did not reset its election timer");
+          "%s AppendEntries from the current leader, and did not reset its election timer",
+          response.success() ? "accepted" : "rejected");
     } else if (stage.includes(Stage.REPLICATION)) {
-      if (response == null || !response.request().equals(request)) {
+      if (!response.request().equals(request)) {
         report(
             APPEND_ENTRIES,
             turn,
@@ -365,7 +415,7 @@ final class Figure2 {
     if (index <= turn.before().commitIndex()) {
       return;
     }
-    history.promisedIndex = Math.max(history.promisedIndex, index);
+
     if (!isMajority(copies)) {
       report(
           LEADERS,
@@ -378,15 +428,19 @@ final class Figure2 {
       report(
           FIGURE_8,
           turn,
-          "leads term %d and committed entry %d of term %d by counting replicas, which is"
-              + " safe only for an entry of its own term",
+          "leads term %d and committed entry %d of term %d. A majority of copies"
+              + " is enough only for an entry of its own term",
           after.term(),
           index,
           after.termAt(index));
+    } else if (stage.includes(Stage.RESTART)
+        && turn.durableEntries() < index
+        && !isMajority(copies - 1)) {
+      report(STATE, turn, "committed entry %d, but has not persisted its own copy", index);
     }
   }
 
-  private void checkSent(Turn turn, Envelope envelope, History history) {
+  private void checkSent(Turn turn, Envelope envelope) {
     NodeState after = turn.after();
     Message message = envelope.message();
     boolean hasLog = stage.includes(Stage.REPLICATION);
@@ -401,7 +455,6 @@ final class Figure2 {
     }
     switch (message) {
       case RequestVote request -> {
-        promise(history, request.term(), turn.node());
         RequestVote expected =
             new RequestVote(
                 after.term(), turn.node(), after.lastIndex(), after.termAt(after.lastIndex()));
@@ -410,40 +463,34 @@ final class Figure2 {
         }
       }
       case AppendEntries request -> {
-        if (!after.isLeader() || request.leaderId() != turn.node()) {
-          report(
-              LEADERS,
-              turn,
-              "sent AppendEntries, which only a leader may do, with its own id as leaderId");
-        } else if (hasLog
-            && (!after.contains(request) || request.leaderCommit() > after.commitIndex())) {
-          report(
-              APPEND_ENTRIES,
-              turn,
-              "sent %s, which does not match its log or its commitIndex",
-              request);
+        if (!after.isLeader()) {
+          report(LEADERS, turn, "sent AppendEntries, but is not a leader");
+        } else if (request.leaderId() != turn.node()) {
+          report(LEADERS, turn, "sent AppendEntries with leaderId %d", request.leaderId());
+        } else if (hasLog && !after.contains(request)) {
+          report(APPEND_ENTRIES, turn, "sent %s, which does not match its log", request);
+        } else if (hasLog && request.leaderCommit() > after.commitIndex()) {
+          report(APPEND_ENTRIES, turn, "sent a leaderCommit that is above its commitIndex");
         }
       }
-      case RequestVoteResponse response ->
-          promise(
-              history, response.term(), response.voteGranted() ? envelope.to() : RaftServer.NONE);
+      case RequestVoteResponse response -> {
+        if (response.voteGranted() && after.votedFor() != envelope.to()) {
+          report(
+              REQUEST_VOTE,
+              turn,
+              "voted for node %d, but did not set votedFor to it",
+              envelope.to());
+        }
+      }
       case AppendEntriesResponse response -> {
-        promise(history, response.term(), RaftServer.NONE);
-        if (response.success()) {
-          history.promisedIndex = Math.max(history.promisedIndex, lastIndex(response.request()));
+        if (hasLog && response.success() && !after.contains(response.request())) {
+          report(APPEND_ENTRIES, turn, "replied true to a request that its log does not match");
         }
       }
     }
   }
 
-  private static void promise(History history, int term, int vote) {
-    if (term > history.promisedTerm || vote != RaftServer.NONE) {
-      history.promisedTerm = term;
-      history.promisedVote = vote;
-    }
-  }
-
-  private static <M extends Message> @Nullable M response(Turn turn, int to, Class<M> type) {
+  private static <M extends Message> @Nullable M firstSent(Turn turn, int to, Class<M> type) {
     for (Envelope envelope : turn.sent()) {
       if (envelope.to() == to && type.isInstance(envelope.message())) {
         return type.cast(envelope.message());

@@ -4,6 +4,7 @@ import dev.balsa.lab.raft.LogEntry;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets time pass for a majority that can communicate, and checks that it elects a leader, keeps it,
@@ -19,6 +20,9 @@ final class LivenessCheck {
   private static final int TIMEOUTS_PER_NODE = 3;
 
   private static final int HEARTBEATS_PER_TIMEOUT = 3;
+
+  /** What a node has not done with a command, and the last call that could have helped. */
+  private record Obstacle(int node, String text, int call) {}
 
   private final Cluster cluster;
   private final Stage stage;
@@ -76,7 +80,8 @@ final class LivenessCheck {
     for (int i = 0; i < resets.length; i++) {
       StudentNode node = majority.get(i);
       if (node.id() != leader.id() && node.timerResets() == resets[i]) {
-        throw new Finding.Failure(
+        throw cluster.stalled(
+            cluster.lastCall(leader.id(), 0),
             Finding.of(
                 KEEPS,
                 "node %d was expected to hear from leader %d and reset its election timer,"
@@ -92,7 +97,8 @@ final class LivenessCheck {
     cluster.expireTimer(leader);
     cluster.deliverAll();
     if (!leader.state().leads(term)) {
-      throw new Finding.Failure(
+      throw cluster.stalled(
+          cluster.lastCall(leader.id(), 0),
           Finding.of(
               KEEPS,
               "node %d was expected to remain the leader of term %d, because no election"
@@ -103,38 +109,63 @@ final class LivenessCheck {
   }
 
   private void checkCommand(StudentNode leader) {
-    int term = leader.state().term();
-    String command = cluster.write(leader);
+    Move write = new Move(Move.Kind.WRITE, leader.id(), 0);
+    LogEntry entry = new LogEntry(leader.state().term(), write.command());
+    int lastIndex = leader.state().lastIndex();
+    cluster.write(write);
+    int writeCall = cluster.calls();
     cluster.deliverAll();
     // A leader may step back one entry per heartbeat, and then send one entry per heartbeat.
-    int heartbeatsMax = 2 * leader.state().lastIndex() + 2 * HEARTBEATS_PER_TIMEOUT;
-    int heartbeats = 0;
-    for (StudentNode node : Stream.concat(Stream.of(leader), majority.stream()).toList()) {
-      for (; !node.appliedCommand().equals(command); heartbeats++) {
-        if (heartbeats == heartbeatsMax) {
-          throw new Finding.Failure(
-              Finding.of(
-                  APPLIES,
-                  "a client sent \"%s\" to leader %d, and every node that it can reach was"
-                      + " expected to apply it. After %d heartbeats, node %d %s",
-                  command,
-                  leader.id(),
-                  heartbeats,
-                  node.id(),
-                  obstacle(node.state(), new LogEntry(term, command))));
-        }
-        heartbeat(leader, term);
+    for (int heartbeats = 0; ; heartbeats++) {
+      int index = leader.state().log().lastIndexOf(entry) + 1;
+      Obstacle obstacle =
+          index > lastIndex
+              ? obstacle(leader, index)
+              : new Obstacle(leader.id(), "has not appended it to its log", writeCall);
+      if (obstacle == null) {
+        return;
       }
+      if (heartbeats >= 2 * (Math.max(index, lastIndex) + HEARTBEATS_PER_TIMEOUT)) {
+        throw cluster.stalled(
+            obstacle.call(),
+            Finding.of(
+                APPLIES,
+                "a client sent \"%s\" to leader %d, and every node that it can reach was"
+                    + " expected to apply it. After %d heartbeats, node %d %s",
+                entry.command(),
+                leader.id(),
+                heartbeats,
+                obstacle.node(),
+                obstacle.text()));
+      }
+      heartbeat(leader, entry.term());
     }
   }
 
-  private static String obstacle(NodeState state, LogEntry entry) {
-    int index = state.log().indexOf(entry) + 1;
-    if (index == 0) {
-      return "does not have it in its log as an entry of term " + entry.term();
+  /** Returns the first step that the leader's entry has not taken, or null if all applied it. */
+  private @Nullable Obstacle obstacle(StudentNode leader, int index) {
+    for (StudentNode node : majority) {
+      if (node.state().termAt(index) != leader.state().term()) {
+        return new Obstacle(
+            node.id(),
+            "does not have it at index " + index,
+            cluster.lastCall(leader.id(), node.id()));
+      }
     }
-    return index > state.commitIndex()
-        ? "has it at index " + index + ", but its commitIndex is " + state.commitIndex()
-        : "has committed it, but has not called apply(" + index + ")";
+    for (StudentNode node : Stream.concat(Stream.of(leader), majority.stream()).toList()) {
+      int commitIndex = node.state().commitIndex();
+      if (node.appliedIndex() < index) {
+        return new Obstacle(
+            node.id(),
+            index > commitIndex
+                ? "has it at index " + index + ", but its commitIndex is " + commitIndex
+                : "has committed it, but has not called apply(" + index + ")",
+            node.peers().stream()
+                .mapToInt(peer -> cluster.lastCall(node.id(), peer))
+                .max()
+                .orElseThrow());
+      }
+    }
+    return null;
   }
 }

@@ -1,14 +1,19 @@
 package dev.balsa.lab.code;
 
+import java.util.List;
 import java.util.Locale;
 
 /**
  * One thing that the checker does to a cluster. Unused arguments are 0.
  *
  * @param node the node that the move acts on, or the sender of the messages
- * @param other the receiver of the messages, or the second node that a partition cuts off
+ * @param other the receiver of the messages, the second node that a partition cuts off, or the
+ *     position of a command in {@link #COMMANDS}
  */
 record Move(Kind kind, int node, int other) {
+  static final List<String> COMMANDS =
+      List.of("pizza", "ramen", "tacos", "curry", "salad", "sushi", "Pizza", "pad thai");
+
   static final Move STEP = new Move(Kind.STEP, 0, 0);
   static final Move RUN = new Move(Kind.RUN, 0, 0);
   static final Move HEAL = new Move(Kind.HEAL, 0, 0);
@@ -19,7 +24,7 @@ record Move(Kind kind, int node, int other) {
     RUN("Messages arrive until none is in flight."),
     TIMEOUT("Node %d's election timer expires."),
     HEARTBEAT("Node %d's heartbeat timer expires."),
-    WRITE("A client sends a command to node %d."),
+    WRITE("A client sends \"%2$s\" to node %1$d."),
     RESTART("Node %d crashes and restarts."),
     ISOLATE("Node %d is cut off; all other links work."),
     PARTITION("Nodes %d and %d are cut off from the others."),
@@ -38,8 +43,13 @@ record Move(Kind kind, int node, int other) {
     }
   }
 
+  /** Returns the command of a {@link Kind#WRITE}. */
+  String command() {
+    return COMMANDS.get(other);
+  }
+
   /** Returns a sentence that describes this move. */
   String text() {
-    return String.format(Locale.ROOT, kind.format, node, other);
+    return String.format(Locale.ROOT, kind.format, node, kind == Kind.WRITE ? command() : other);
   }
 }

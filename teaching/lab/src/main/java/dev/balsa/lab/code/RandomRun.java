@@ -19,10 +19,14 @@ final class RandomRun {
   private final Stage stage;
   private final Cluster cluster;
 
+  /** In some runs most commands differ, and in others all are equal. */
+  private final int distinctCommands;
+
   private RandomRun(Solution solution, Stage stage, long seed) {
     // The first values of Random are similar for consecutive seeds.
     this.random = new Random(new SplittableRandom(seed).nextLong());
     this.stage = stage;
+    this.distinctCommands = pick(List.of(1, 2, Move.COMMANDS.size()));
     int size = stage.includes(Stage.HARD_CASES) ? HARD_SIZES[random.nextInt(HARD_SIZES.length)] : 3;
     this.cluster = new Cluster(solution, stage, size, new Cluster.Observer() {});
   }
@@ -139,8 +143,9 @@ final class RandomRun {
     }
   }
 
-  private static Move on(Move.Kind kind, StudentNode node) {
-    return new Move(kind, node.id(), 0);
+  private Move on(Move.Kind kind, StudentNode node) {
+    return new Move(
+        kind, node.id(), kind == Move.Kind.WRITE ? random.nextInt(distinctCommands) : 0);
   }
 
   private <T> T pick(List<T> choices) {

@@ -21,7 +21,10 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Records a run in the format that the page plays, and describes each move in words. */
+/**
+ * Records a run in the format that the page plays, and describes each move in words. The move with
+ * the faulty call and the last move are expanded into their events.
+ */
 final class ReplayRecorder implements Cluster.Observer {
   /** The time from sending a message to its arrival. */
   private static final long DELIVERY_NANOS = 100_000_000;
@@ -32,16 +35,23 @@ final class ReplayRecorder implements Cluster.Observer {
   /** Beyond this many lines, only moves and states are recorded. */
   private static final int LINES_MAX = 20_000;
 
+  /** Precedes an event of an expanded move. */
+  static final String EVENT = "– ";
+
+  /** The number of events that are listed up to the faulty call, and up to the end of the run. */
+  private static final int EVENTS_MAX = 12;
+
+  private static final String OMITTED = EVENT + "(Some events are not listed.)";
   private static final int CHANGES_PER_MOVE_MAX = 3;
   private static final int TEXT_LENGTH_MAX = 300;
   private static final EventJson JSON = new EventJson(60, ReplayRecorder::text);
 
   private record Flight(Envelope envelope, int number) {}
 
-  private record Description(Move move, Set<String> changes) {}
+  private record Description(String text, Set<String> changes) {}
 
   private final int size;
-  private final boolean endsAtDeparture;
+  private final Cluster found;
   private final StudentConsole console;
   private final List<String> lines = new ArrayList<>();
   private final List<Flight> flights = new ArrayList<>();
@@ -49,22 +59,72 @@ final class ReplayRecorder implements Cluster.Observer {
   private long nanos;
   private int runningNode = 1;
 
-  ReplayRecorder(int size, boolean endsAtDeparture, StudentConsole console) {
-    this.endsAtDeparture = endsAtDeparture;
-    this.size = size;
+  private int moves;
+  private int calls;
+  private boolean isCompound;
+
+  /** The lines of the running call; empty if the call is not listed. */
+  private final List<String> call = new ArrayList<>();
+
+  private List<String> faultyCall = List.of();
+  private int faultyMove;
+
+  /** Creates a recorder for a repetition of the given run. */
+  ReplayRecorder(Cluster found, StudentConsole console) {
+    this.found = found;
+    this.size = found.nodes().size();
     this.console = console;
   }
 
   @Override
   public boolean endsAtDeparture() {
-    return endsAtDeparture;
+    return found.failure() == null;
   }
 
   @Override
   public void moving(Move move) {
     nanos += MOVE_NANOS;
-    descriptions.add(new Description(move, new LinkedHashSet<>()));
-    lines.add(line("move").number("number", descriptions.size()).text("text", move.text()).end());
+    moves++;
+    isCompound = List.of(Move.STEP, Move.RUN, Move.WAIT).contains(move);
+    addMove(move.text());
+  }
+
+  private void addMove(String text) {
+    descriptions.add(new Description(text, new LinkedHashSet<>()));
+    lines.add(line("move").number("number", descriptions.size()).text("text", text).end());
+  }
+
+  private void beginCall(StudentNode node, Move cause, @Nullable Envelope received) {
+    calls++;
+    boolean isExpanded =
+        isCompound
+            && found.faultyCall() > 0
+            && (moves == found.faultyMove() || moves == found.moves().size());
+    boolean isListed =
+        calls == found.faultyCall()
+            || (isExpanded && (leadsUpTo(found.faultyCall()) || leadsUpTo(found.calls())));
+    if (isCompound && isListed) {
+      addMove(EVENT + (received == null ? cause.text() : received.text()));
+    } else if (isExpanded && !descriptions.getLast().text().equals(OMITTED)) {
+      addMove(OMITTED);
+    }
+    if (isListed || (!isCompound && moves > 0)) {
+      call.addAll(CallText.before(node, cause, received));
+    }
+  }
+
+  private boolean leadsUpTo(int number) {
+    return calls <= number && calls > number - EVENTS_MAX;
+  }
+
+  private void endCall(List<String> effects) {
+    call.addAll(effects);
+    lines.add(line("call").array("lines", call.stream().map(JsonWriter::quoted).toList()).end());
+    if (calls == found.faultyCall()) {
+      faultyCall = List.copyOf(call);
+      faultyMove = descriptions.size();
+    }
+    call.clear();
   }
 
   @Override
@@ -78,13 +138,14 @@ final class ReplayRecorder implements Cluster.Observer {
   }
 
   @Override
-  public void running(StudentNode node, Move.Kind cause, @Nullable Envelope received) {
+  public void running(StudentNode node, Move cause, @Nullable Envelope received) {
+    beginCall(node, cause, received);
     if (received != null) {
       add(message(line("received", node.id()), received));
-    } else if (cause == Move.Kind.RESTART && !descriptions.isEmpty()) {
+    } else if (cause.kind() == Move.Kind.RESTART && !descriptions.isEmpty()) {
       add(line("stopped", node.id()));
       nanos += MOVE_NANOS;
-    } else if (cause != Move.Kind.RESTART) {
+    } else if (cause.kind() != Move.Kind.RESTART) {
       nanos += MOVE_NANOS;
     }
     runningNode = node.id();
@@ -94,6 +155,9 @@ final class ReplayRecorder implements Cluster.Observer {
   @Override
   public void turned(StudentNode node, Turn turn) {
     addPrinted();
+    if (!call.isEmpty()) {
+      endCall(CallText.after(node, turn));
+    }
     NodeState before = turn.before();
     NodeState after = turn.after();
     int id = node.id();
@@ -222,6 +286,9 @@ final class ReplayRecorder implements Cluster.Observer {
   /** Returns the result of the run that this object has observed. */
   StageResult finish(Stage stage, Cluster cluster) {
     addPrinted();
+    if (!call.isEmpty()) {
+      endCall(List.of("After: the call did not return"));
+    }
     Finding departure = cluster.departure();
     Finding finding =
         Objects.requireNonNullElse(
@@ -238,7 +305,7 @@ final class ReplayRecorder implements Cluster.Observer {
             .text("title", finding.title())
             .text("detail", detail)
             .text("cause", cause)
-            .number("causeMove", cluster.departureMove())
+            .number("causeMove", faultyMove)
             .end();
     String header =
         new JsonWriter()
@@ -258,7 +325,8 @@ final class ReplayRecorder implements Cluster.Observer {
         finding.title(),
         detail,
         cause,
-        cluster.departureMove(),
+        faultyMove,
+        faultyCall,
         descriptions.stream().map(ReplayRecorder::text).toList(),
         header + "\n" + String.join("\n", lines) + "\n");
   }
@@ -270,7 +338,7 @@ final class ReplayRecorder implements Cluster.Observer {
   private static String text(Description description) {
     List<String> changes = List.copyOf(description.changes());
     int omitted = Math.max(0, changes.size() - CHANGES_PER_MOVE_MAX);
-    return (description.move().text()
+    return (description.text()
             + (omitted > 0 ? " … " : " ")
             + String.join(" ", changes.subList(omitted, changes.size())))
         .strip();

@@ -6,6 +6,7 @@ import java.lang.classfile.CodeModel;
 import java.lang.classfile.FieldModel;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.Opcode;
+import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
@@ -14,6 +15,7 @@ import java.lang.constant.ConstantDesc;
 import java.lang.constant.DirectMethodHandleDesc;
 import java.lang.reflect.AccessFlag;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -33,20 +35,22 @@ final class Restrictions {
   private static final List<Rule> RULES =
       List.of(
           new Rule(
-              "java/lang/(System\\.exit|Runtime\\..*)",
+              "java/lang/(System\\.exit|Runtime\\.(exit|halt))",
               "The code ends the process",
               "All nodes run in one process. To stop at a state that should not occur, throw an exception."),
           new Rule(
-              "java/lang/System.(nanoTime|currentTimeMillis)|java/time/.*|java/util/(Date|.*Calendar|Timer.*)\\..*",
+              "java/lang/System.(nanoTime|currentTimeMillis)|java/time/(.*\\.now|Clock.*)"
+                  + "|java/util/(Date|.*Calendar|Timer.*)\\..*",
               "The code depends on the clock",
               "Time is simulated. Call resetElectionTimer(), and the checker calls your handler when a timer expires."),
           new Rule(
-              ".*(Random\\w*\\..*|Math.random|UUID.*|Collections.shuffle|identityHashCode)",
+              ".*(Random(Generator)?\\..*|Math.random|UUID.*|Collections.shuffle|identityHashCode)",
               "The code depends on randomness",
               "A run could not be replayed. The checker chooses the random election timeouts for you."),
           new Rule(
               "java/lang/Thread\\w*\\..*|.*\\.(wait|parallel|parallelStream)"
-                  + "|java/util/concurrent/(?!atomic/|Concurrent|CopyOnWrite).*",
+                  + "|java/util/concurrent/(?!atomic/|locks/(Reentrant)?Lock\\.(<init>|lock|unlock)|"
+                  + "Concurrent|CopyOnWrite).*",
               "The code uses threads or waits",
               "Handlers run one at a time, and must return without waiting."));
 
@@ -55,16 +59,19 @@ final class Restrictions {
           "dev/balsa/lab/raft/.*|\\[.*|java/io/PrintStream\\.(print|format|flush).*"
               + "|java/lang/(System\\.(out|err|arraycopy|lineSeparator)|IO\\.print.*)"
               + "|java/lang/Class\\.(getName|getSimpleName|desiredAssertionStatus|isInstance|cast)"
-              + "|java/lang/(?!System|Class|Process|Module|StackWalker|IO\\.)[\\w$]+\\..*"
+              + "|java/(io/Serializable|time/Duration|math/\\w+)\\..*|java/lang/Runtime\\.getRuntime"
+              + "|java/lang/(?!System|Runtime\\.|Class(?!Cast)|Process|Module|StackWalker|IO\\.)[\\w$]+\\..*"
               + "|java/util/(?!ServiceLoader|Formatter|\\w*ResourceBundle)"
-              + "((function|stream|regex|concurrent(/atomic)?)/)?[\\w$]+\\..*");
+              + "((function|stream|regex|concurrent(/atomic|/locks)?)/)?[\\w$]+\\..*");
 
   private static final Pattern IMMUTABLE_TYPE =
       Pattern.compile(
-          "[A-Z]|Ljava/(lang/(String|Integer|Long|Boolean)|util/(Comparator|regex/Pattern|function/\\w+));"
-              + "|Ldev/balsa/lab/raft/(LogEntry|Role);");
+          "[A-Z]|Ljava/(lang/(String|Integer|Long|Double|Character|Boolean)|time/Duration|io/PrintStream"
+              + "|util/(Comparator|regex/Pattern|function/\\w+));"
+              + "|Ldev/balsa/lab/raft/(LogEntry|Role|RequestVote\\w*|AppendEntries\\w*);");
   private static final Pattern IMMUTABLE_FACTORY =
-      Pattern.compile("java/util/(List|Set|Map)\\.(of|copyOf)");
+      Pattern.compile(
+          "java/util/(List|Set|Map)\\.(of|ofEntries|copyOf)|java/util/\\w+\\.empty\\w*");
 
   private static final Set<String> OBSERVED_FIELDS =
       Set.of("role", "currentTerm", "votedFor", "log", "commitIndex");
@@ -72,12 +79,17 @@ final class Restrictions {
   private Restrictions() {}
 
   /**
-   * Checks the methods of a class.
+   * Checks the supertypes, fields and methods of a class.
    *
-   * @param ownClasses the internal names of all classes in the student's file
+   * @param ownClasses all classes in the student's file, by internal name
    * @throws Finding.Failure at the first instruction that is not allowed
    */
-  static void check(ClassModel type, Set<String> ownClasses) {
+  static void check(ClassModel type, Map<String, ClassModel> ownClasses) {
+    // An inherited member is referenced through the student's class, whose members are all allowed.
+    Stream.concat(type.superclass().stream(), type.interfaces().stream())
+        .map(ClassEntry::asInternalName)
+        .filter(parent -> !ownClasses.containsKey(parent))
+        .forEach(parent -> checkMember(parent + ".<init>", 0));
     boolean isServer =
         type.superclass()
             .filter(parent -> parent.asInternalName().endsWith("/RaftServer"))
@@ -101,16 +113,16 @@ final class Restrictions {
         }
         if (element instanceof FieldInstruction field
             && field.opcode() == Opcode.PUTSTATIC
-            && isShared(type, method, field, previousMember)) {
+            && isShared(type, method, field, previousMember, ownClasses)) {
           throw failure(
               "The nodes share a static field",
               line,
-              "keeps state in the static field " + field.name(),
+              "could keep state in the static field " + field.name(),
               "All nodes run in one process, so they would share it, and it would survive a"
                   + " crash. Remove the word static.");
         }
         for (String member : members(element)) {
-          if (!ownClasses.contains(member.substring(0, member.indexOf('.')))) {
+          if (!ownClasses.containsKey(member.substring(0, member.indexOf('.')))) {
             checkMember(member, line);
           }
           previousMember = member;
@@ -120,15 +132,30 @@ final class Restrictions {
   }
 
   private static boolean isShared(
-      ClassModel type, MethodModel method, FieldInstruction field, String previousMember) {
+      ClassModel type,
+      MethodModel method,
+      FieldInstruction field,
+      String previousMember,
+      Map<String, ClassModel> ownClasses) {
+    ClassModel ownType = ownClasses.get(field.typeSymbol().displayName());
     // The compiler generates static fields for enums, switches and assertions.
     boolean isConstant =
         field.name().stringValue().startsWith("$")
             || (type.flags().has(AccessFlag.ENUM)
                 && field.typeSymbol().equals(type.thisClass().asSymbol()))
+            || (ownType != null && isImmutable(ownType))
             || IMMUTABLE_TYPE.matcher(field.type().stringValue()).matches()
             || IMMUTABLE_FACTORY.matcher(previousMember).matches();
     return !isConstant || !method.methodName().equalsString("<clinit>");
+  }
+
+  private static boolean isImmutable(ClassModel type) {
+    return type.superclass().orElseThrow().asInternalName().matches("java/lang/(Enum|Record)")
+        && type.fields().stream()
+            .filter(field -> !field.flags().has(AccessFlag.STATIC))
+            .allMatch(field ->
+                field.flags().has(AccessFlag.FINAL)
+                    && IMMUTABLE_TYPE.matcher(field.fieldType()).matches());
   }
 
   private static List<String> members(CodeElement element) {
@@ -168,6 +195,7 @@ final class Restrictions {
 
   private static Finding.Failure failure(String title, int line, String action, String advice) {
     return new Finding.Failure(
-        new Finding(title, Checker.SOURCE + ":" + line + " " + action + ". " + advice));
+        new Finding(
+            title, Checker.SOURCE + (line == 0 ? "" : ":" + line) + " " + action + ". " + advice));
   }
 }

@@ -56,8 +56,7 @@ record Search(Solution solution, Stage stage) {
    */
   StageResult check(StudentConsole console) {
     Cluster found = find(0, stage.runs()).orElseGet(() -> healthy());
-    ReplayRecorder replay =
-        new ReplayRecorder(found.nodes().size(), found.failure() == null, console);
+    ReplayRecorder replay = new ReplayRecorder(found, console);
     Cluster again = play(found.nodes().size(), found.moves(), replay);
     if (!Objects.equals(
             found.failure() == null ? found.departure() : found.failure(), again.failure())
@@ -66,9 +65,9 @@ record Search(Solution solution, Stage stage) {
           stage,
           new Finding(
               "The code is not deterministic",
-              "The same moves gave two different results. Does the code depend on the hash"
-                  + " code of an array, an enum or another object, or keep state outside the"
-                  + " server?"));
+              "The same moves gave two different results. The checker cannot tell why. Possible"
+                  + " causes are the hash code of an array, an enum or another object, and"
+                  + " state outside the server."));
     }
     return replay.finish(stage, again);
   }
@@ -104,7 +103,7 @@ record Search(Solution solution, Stage stage) {
     for (int leader = 1; leader <= 2; leader++) {
       moves.addAll(List.of(new Move(Move.Kind.TIMEOUT, leader, 0), Move.STEP, Move.STEP, Move.RUN));
       if (stage.includes(Stage.REPLICATION)) {
-        moves.addAll(List.of(new Move(Move.Kind.WRITE, leader, 0), Move.RUN));
+        moves.addAll(List.of(new Move(Move.Kind.WRITE, leader, leader), Move.RUN));
       }
       moves.addAll(List.of(new Move(Move.Kind.HEARTBEAT, leader, 0), Move.RUN));
       moves.add(leader == 1 ? new Move(Move.Kind.ISOLATE, leader, 0) : Move.HEAL);

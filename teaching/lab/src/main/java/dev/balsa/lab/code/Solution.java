@@ -7,6 +7,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassHierarchyResolver;
+import java.lang.classfile.ClassModel;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeTransform;
 import java.lang.reflect.Constructor;
@@ -88,7 +89,7 @@ final class Solution {
     } catch (ReflectiveOperationException | ClassCastException missing) {
       throw new Finding.Failure(
           new Finding(
-              NOT_COMPILED,
+              "The class or its constructor is missing",
               "The file must have no package, and must declare the class MyRaft, which"
                   + " extends RaftServer and has the constructor MyRaft(Environment)."));
     }
@@ -113,7 +114,9 @@ final class Solution {
             ClassFile.ClassHierarchyResolverOption.of(
                 own.orElse(
                     ClassHierarchyResolver.ofClassLoading(RaftServer.class.getClassLoader()))));
-    classes.values().forEach(bytes -> Restrictions.check(classFile.parse(bytes), classes.keySet()));
+    Map<String, ClassModel> models = new TreeMap<>();
+    classes.forEach((name, bytes) -> models.put(name, classFile.parse(bytes)));
+    models.values().forEach(model -> Restrictions.check(model, models));
     ClassTransform limitLoops =
         ClassTransform.transformingMethodBodies(
             CodeTransform.ofStateful(LoopLimit::instrumentation));

@@ -51,6 +51,8 @@ final class StudentConsole extends PrintStream {
   @Override
   @SuppressWarnings("AnnotateFormatMethod") // The annotation is not a dependency.
   public PrintStream format(String format, Object... arguments) {
-    return isRecording ? super.format(format, arguments) : this;
+    // An invalid format must throw in the search, as it does in the replay.
+    String text = String.format(format, arguments);
+    return isRecording ? append(text) : this;
   }
 }

@@ -8,7 +8,9 @@ import dev.balsa.lab.raft.Role;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +26,7 @@ final class StudentNode implements Environment {
   private @Nullable RaftServer server;
   private NodeState state = new NodeState(Role.FOLLOWER, 0, RaftServer.NONE, List.of(), 0, 0);
   private int appliedIndex;
-  private String appliedCommand = "";
+  private final Map<Integer, LogEntry> appliedInTurn = new TreeMap<>();
   private int timerResets;
   private List<Envelope> outbox = new ArrayList<>();
   private int requestTerm;
@@ -44,8 +46,8 @@ final class StudentNode implements Environment {
     return Objects.requireNonNull(server);
   }
 
-  String appliedCommand() {
-    return appliedCommand;
+  int appliedIndex() {
+    return appliedIndex;
   }
 
   int timerResets() {
@@ -55,7 +57,7 @@ final class StudentNode implements Environment {
   /** Replaces the server with a new one, which reads the disk. */
   void start() {
     appliedIndex = 0;
-    appliedCommand = "";
+
     server = null;
     server = solution.create(this);
   }
@@ -68,6 +70,7 @@ final class StudentNode implements Environment {
   Turn run(Move.Kind cause, @Nullable Envelope received, Runnable handler) {
     NodeState before = state;
     int resetsBefore = timerResets;
+    appliedInTurn.clear();
     outbox = new ArrayList<>();
     requestTerm = received == null ? 0 : received.message().term();
     try {
@@ -79,7 +82,7 @@ final class StudentNode implements Environment {
     }
     // The order in which a Set.of iterates over the peers differs between two runs of the JVM.
     outbox.sort(Comparator.comparingInt(Envelope::to));
-    return new Turn(id, cause, received, before, state, outbox, timerResets > resetsBefore);
+    return new Turn(id, cause, received, before, state, disk, outbox, timerResets > resetsBefore);
   }
 
   @Override
@@ -122,15 +125,6 @@ final class StudentNode implements Environment {
 
   @Override
   public void apply(int index, LogEntry entry) {
-    if (index > server().commitIndex) {
-      throw new Finding.Failure(
-          Finding.of(
-              APPLIES,
-              "node %d applied entry %d, but its commitIndex is %d",
-              id,
-              index,
-              server().commitIndex));
-    }
     if (index <= appliedIndex) {
       throw new Finding.Failure(Finding.of(APPLIES, "node %d applied entry %d again", id, index));
     }
@@ -141,6 +135,24 @@ final class StudentNode implements Environment {
       }
     }
     appliedIndex = index;
-    appliedCommand = entry.isNoOp() ? appliedCommand : entry.command();
+    appliedInTurn.put(index, entry);
+  }
+
+  /** Runs after the handler, which may apply an entry first and raise its commit index second. */
+  void checkApplied(NodeState before) {
+    appliedInTurn.forEach((index, entry) -> {
+      if (index > Math.max(before.commitIndex(), state.commitIndex())) {
+        throw new Finding.Failure(
+            Finding.of(
+                APPLIES,
+                "node %d applied entry %d, but its commitIndex is %d",
+                id,
+                index,
+                state.commitIndex()));
+      } else if (state.termAt(index) != entry.term()) {
+        throw new Finding.Failure(
+            Finding.of(APPLIES, "node %d applied entry %d and then deleted it", id, index));
+      }
+    });
   }
 }

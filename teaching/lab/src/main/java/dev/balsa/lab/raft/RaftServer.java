@@ -82,7 +82,8 @@ public abstract class RaftServer {
   /**
    * Called on a leader when a client sends a command (§5.3). You need not reply to the client.
    *
-   * @param command the text to append to the log; never empty
+   * @param command the text to append to the log; never empty, but possibly equal to an earlier
+   *     command
    */
   public abstract void onClientCommand(String command);
 
@@ -128,7 +129,7 @@ public abstract class RaftServer {
    * order; you may skip no-op entries. After a restart, the state machine is empty and you begin
    * again at index 1. This method does not change {@link #lastApplied}.
    *
-   * @param index from 1 to {@link #commitIndex}
+   * @param index from 1 to {@link #commitIndex}, which you may raise later in the same handler
    * @throws IndexOutOfBoundsException if the log has no such entry
    */
   protected final void apply(int index) {

@@ -44,6 +44,7 @@ final class BadCodeTest {
           long now = System.nanoTime();             | The code depends on the clock  | uses System.nanoTime
           java.time.Instant.now();                  | The code depends on the clock  | uses Instant.now
           new Random(1).nextInt();                  | The code depends on randomness | uses Random
+          Runtime.getRuntime().freeMemory();        | The code leaves the simulation | uses Runtime.freeMemory
           Math.random();                            | The code depends on randomness | uses Math.random
           new Thread(() -> {}).start();             | The code uses threads or waits | uses Thread
           new java.io.File("x").delete();           | The code leaves the simulation | uses File
@@ -58,9 +59,20 @@ final class BadCodeTest {
   @Test
   void rejectsStateInStaticFields() throws IOException {
     assertThat(check(FIELDS, "static final Set<Integer> votes").detail())
-        .startsWith("MyRaft.java:6 keeps state in the static field votes.");
+        .startsWith("MyRaft.java:6 could keep state in the static field votes.");
     assertThat(check(FIELDS, "static int n; " + FIELDS, LINE_14, "n++;").detail())
-        .startsWith("MyRaft.java:14 keeps state in the static field n.");
+        .startsWith("MyRaft.java:14 could keep state in the static field n.");
+  }
+
+  @Test
+  void rejectsASupertypeWhoseMembersAreNotAllowed() throws IOException {
+    // The compiler omits the call of the superclass's constructor, which is never reached.
+    String subclass =
+        "static class X extends java.beans.EventHandler {"
+            + " X() { if (true) throw new Error(); super(null, null, null, null); } }";
+    assertThat(check(FIELDS, subclass + FIELDS).detail()).contains("uses EventHandler");
+    String subinterface = "interface X extends java.util.random.RandomGenerator {}";
+    assertThat(check(FIELDS, subinterface + FIELDS).detail()).contains("uses RandomGenerator");
   }
 
   @Test
