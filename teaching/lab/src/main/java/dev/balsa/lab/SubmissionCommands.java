@@ -184,8 +184,9 @@ final class SubmissionCommands {
       mixinStandardHelpOptions = true,
       description = {
         "Checks the working directory and creates the archive to submit.",
-        "The archive contains the nodes' files, a report, quiz.json and challenges.txt if they"
-            + " are in the directory, and MyRaft.java from there or from my-raft.",
+        "The archive contains the nodes' files, a report, and quiz.json, challenges.txt,"
+            + " answers.txt and Node.java if they are in the directory. It takes"
+            + " MyRaft.java from there or from my-raft.",
         "Exit codes: 1 a check failed, 2 invalid usage, 3 a node is still running."
       })
   static final class Submit extends SubmissionCommand {
