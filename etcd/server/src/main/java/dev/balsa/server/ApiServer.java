@@ -14,6 +14,7 @@ import dev.balsa.server.limits.DescriptorLimit;
 import dev.balsa.server.limits.Limit;
 import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.memory.MemoryMonitor;
+import dev.balsa.server.memory.ServingClock;
 import dev.balsa.server.rpc.RequestFields;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.rpc.ServedMember;
@@ -94,8 +95,10 @@ public final class ApiServer implements AutoCloseable {
             settings.rates(),
             nanoClock,
             line -> LOG.log(Level.WARNING, "client port of member " + id + ": " + line));
-    this.memory = new MemoryBudget(settings.memoryBytes(), clientLimits.tracker(), nanoClock);
-    this.monitor = MemoryMonitor.start(memory);
+    this.port = new HttpPort(settings.threads(), "balsa-" + id + "-client", connections());
+    ServingClock serving = new ServingClock(nanoClock, port::poll);
+    this.memory = new MemoryBudget(settings.memoryBytes(), clientLimits.tracker(), serving);
+    this.monitor = MemoryMonitor.start(memory, serving);
     int threads = settings.services().workerThreads();
     this.workers =
         new WorkerPool(
@@ -115,7 +118,6 @@ public final class ApiServer implements AutoCloseable {
     this.json = new JsonLimits(new ProtoJson(JSON_DEPTH_MAX), fields);
     this.router = router(Router.Scope.ALL);
     this.grpc = new GrpcServer(member, settings, services.methods(), services.gate, clientLimits);
-    this.port = new HttpPort(settings.threads(), "balsa-" + id + "-client", connections());
   }
 
   /**

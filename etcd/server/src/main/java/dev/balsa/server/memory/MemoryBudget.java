@@ -58,7 +58,11 @@ public final class MemoryBudget {
   private long unauthenticatedBytes;
   private long limit;
 
-  /** Creates an unused budget of the given number of bytes. */
+  /**
+   * Creates an unused budget of the given number of bytes.
+   *
+   * @param nanoClock measures waits and stalls; in a server, a {@link ServingClock}
+   */
   public MemoryBudget(long capacity, LimitTracker tracker, LongSupplier nanoClock) {
     this.share = new FairShare(capacity);
     this.tracker = tracker;

@@ -28,7 +28,7 @@ public final class MemoryMonitor implements AutoCloseable {
     long directUsed();
   }
 
-  private static final int PERIOD_MILLIS = 100;
+  static final int PERIOD_MILLIS = 100;
 
   /** The heap is measured after this many consecutive high samples, since most are garbage. */
   static final int HIGH_SAMPLES = 5;
@@ -49,10 +49,13 @@ public final class MemoryMonitor implements AutoCloseable {
     this.jvm = jvm;
   }
 
-  /** Starts to tick and check a budget in the background. */
-  public static MemoryMonitor start(MemoryBudget budget) {
+  /** Starts to tick a budget and its clock, and to check the budget, in the background. */
+  public static MemoryMonitor start(MemoryBudget budget, ServingClock clock) {
     MemoryMonitor monitor = new MemoryMonitor(budget, new JvmMemory());
-    monitor.repeat(budget::tick);
+    monitor.repeat(() -> {
+      clock.tick();
+      budget.tick();
+    });
     monitor.repeat(monitor::check);
     return monitor;
   }

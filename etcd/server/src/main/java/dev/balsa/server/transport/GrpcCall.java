@@ -250,9 +250,16 @@ final class GrpcCall extends Call {
       return;
     }
     long remainingNanos = clientTimeoutNanos - (System.nanoTime() - startNanos);
-    Runnable action = timeoutNanos < remainingNanos ? this::expire : () -> reset(Http2Error.CANCEL);
+    Runnable action =
+        timeoutNanos < remainingNanos ? this::onTimeout : () -> reset(Http2Error.CANCEL);
     timer =
         executor().schedule(action, Math.min(timeoutNanos, remainingNanos), TimeUnit.NANOSECONDS);
+  }
+
+  /** A long read outlives the server's timeout, but not the client's deadline. */
+  private void onTimeout() {
+    setTimer(GrpcHeaders.NO_TIMEOUT);
+    expire();
   }
 
   private void cancelTimer() {

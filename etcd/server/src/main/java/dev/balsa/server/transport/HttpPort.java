@@ -28,6 +28,7 @@ import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,11 +40,14 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -129,6 +133,28 @@ public final class HttpPort implements AutoCloseable {
       throw new UncheckedIOException(
           new IOException("cannot listen for clients on " + address + ": " + e.getMessage(), e));
     }
+  }
+
+  /**
+   * Returns a future that completes when each event loop has polled its sockets, or never if this
+   * port is closed.
+   */
+  public CompletableFuture<?> poll() {
+    List<CompletableFuture<Boolean>> polls = new ArrayList<>();
+    EventLoopGroup unix = unixLoops;
+    for (EventLoopGroup group : unix == null ? List.of(loops) : List.of(loops, unix)) {
+      for (EventExecutor loop : group) {
+        CompletableFuture<Boolean> polled = new CompletableFuture<>();
+        polls.add(polled);
+        try {
+          // Netty polls its sockets before a scheduled task, but not before one passed to execute.
+          loop.schedule(() -> polled.complete(true), 0, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException closed) {
+          return polled;
+        }
+      }
+    }
+    return CompletableFuture.allOf(polls.toArray(CompletableFuture<?>[]::new));
   }
 
   /** Makes later listeners leave connections in the backlog until {@link #startAccepting}. */

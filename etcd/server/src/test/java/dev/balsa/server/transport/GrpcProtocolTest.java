@@ -4,13 +4,21 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.PutRequest;
+import dev.balsa.etcd.rpc.RangeRequest;
+import dev.balsa.etcd.rpc.RequestOp;
+import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.server.GrpcTestServer;
 import dev.balsa.server.TestServer;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.error.ApiError;
+import dev.balsa.server.kv.ManualTables;
+import dev.balsa.server.stepped.AutoSteppedCluster;
+import dev.balsa.testing.SystemTest;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
@@ -22,8 +30,11 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -142,6 +153,44 @@ class GrpcProtocolTest {
           headers("/etcdserverpb." + method, Map.of("grpc-timeout", "20m")));
       assertThat(client.await(RawHttp2.RST_STREAM, 1).number()).isEqualTo(Http2Error.CANCEL.code());
       assertServes(client, 3);
+    }
+  }
+
+  @Test
+  @SystemTest
+  void endsAReadAtItsDeadlineAfterItsTimeoutWasPostponed() throws IOException {
+    int millis = TestSettings.PAUSE_TOLERANT_MILLIS;
+    ServerSettings base = TestSettings.SERVER;
+    ServerSettings settings = base.withTimeouts(base.timeouts().withResponseTimeoutMillis(millis));
+    ManualTables tables = new ManualTables();
+    AutoSteppedCluster cluster = TestServer.alone(tables.store);
+    CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
+    try (TestServer served = new TestServer(cluster, settings);
+        RawHttp2 client = new RawHttp2(served)) {
+      // The second read waits for the disk after the first has made progress.
+      TxnRequest.Builder reads = TxnRequest.newBuilder();
+      for (String key : List.of("a", "b")) {
+        cluster.await(
+            served.local.propose(
+                dev.balsa.kv.requests.PutRequest.of(
+                    Bytes.utf8(key), Bytes.utf8(key.repeat(2000)))));
+        var read = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key));
+        reads.addAllSuccess(
+            Collections.nCopies(
+                key.equals("a") ? 100 : 1, RequestOp.newBuilder().setRequestRange(read).build()));
+      }
+      synchronized (cluster) {
+        tables.spill();
+      }
+      assertThat(tables.store.view().get(Bytes.utf8("a"))).as("now cached").isNotNull();
+      tables.beforeRead = unblocked::join;
+      byte[] headers =
+          headers("/etcdserverpb.KV/Txn", Map.of("grpc-timeout", (millis + 200) + "m"));
+      client.send(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 1, headers);
+      client.data(1, reads.build());
+      assertThat(client.await(RawHttp2.RST_STREAM, 1).number()).isEqualTo(Http2Error.CANCEL.code());
+    } finally {
+      unblocked.complete(true);
     }
   }
 

@@ -25,6 +25,7 @@ import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.kv.ManualTables;
 import dev.balsa.server.transport.RawHttp2.Frame;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,6 +36,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -50,15 +52,19 @@ class RequestMemoryTest {
   private static final int WINDOW_BYTES = 16 << 10;
   private static final AtomicLong NANOS = new AtomicLong();
   private static final RecordingClock CLOCK =
-      new RecordingClock(NANOS, ConcurrentHashMap.newKeySet());
+      new RecordingClock(NANOS, ConcurrentHashMap.newKeySet(), new AtomicLong());
   private static final TestServer SERVED =
       new TestServer(TestSettings.SERVER.withMemoryBytes(BUDGET_BYTES), CLOCK);
 
   /** A clock that records the threads that read it, which identifies those of this server. */
-  private record RecordingClock(AtomicLong nanos, Set<Long> threads) implements LongSupplier {
+  private record RecordingClock(AtomicLong nanos, Set<Long> threads, AtomicLong monitorReads)
+      implements LongSupplier {
     @Override
     public long getAsLong() {
       threads.add(Thread.currentThread().threadId());
+      if (Thread.currentThread().getName().startsWith("balsa-memory")) {
+        monitorReads.incrementAndGet();
+      }
       return nanos.get();
     }
   }
@@ -93,6 +99,13 @@ class RequestMemoryTest {
 
   private static long usedBytes() {
     return metric("balsa_limit_usage");
+  }
+
+  /** Advances the clock, and waits until the budget has been checked at the new time. */
+  private static void passUntilTick(long nanos) {
+    NANOS.addAndGet(nanos);
+    long reads = CLOCK.monitorReads().get();
+    Await.until("the monitor has ticked", () -> CLOCK.monitorReads().get() >= reads + 4);
   }
 
   private static boolean opensWindow(Frame frame) {
@@ -143,8 +156,18 @@ class RequestMemoryTest {
         assertThat(client.sync().stream().anyMatch(RequestMemoryTest::opensWindow))
             .isEqualTo(client.equals(stalled));
       }
-      NANOS.addAndGet(1_000_000_000);
-      waiting.await(WINDOW_UPDATE, 1);
+      // A jump of the clock is a pause of the server, however long it is.
+      Random random = new Random(Seeds.FIRST);
+      for (int pause = 0; pause < 3; pause++) {
+        passUntilTick(random.nextLong(500_000_000, 60_000_000_000L));
+        assertThat(waiting.sync()).noneMatch(RequestMemoryTest::opensWindow);
+      }
+      for (int tick = 0;
+          waiting.sync().stream().noneMatch(RequestMemoryTest::opensWindow);
+          tick++) {
+        assertThat(tick).as("ticks without reclaiming the memory").isLessThan(100);
+        passUntilTick(100_000_000);
+      }
       assertThatIOException().isThrownBy(() -> stalled.await(frame -> false));
     }
   }
