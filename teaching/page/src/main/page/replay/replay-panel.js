@@ -113,13 +113,13 @@ export class ReplayPanel {
       html('td', {}, html(value === this.before.get(name)?.[place] || value === undefined ? 'span' : 'mark', {}, `${value ?? '–'}`))));
     const call = this.replay.moves[this.number].call?.map(line => line.split(/(?<=^\w+:)/));
     byId('moves').replaceChildren(
-      ...call ? [html('h3', {}, html('b', {}, replayTexts.call), html('span', {}, replayTexts.entries)),
-        html('div', { id: 'call' }, ...call.map(([label, ...text]) => html('p', {}, html('b', {}, label), ...text)))] : [],
       html('h3', {}, html('b', {}, replayTexts.state), html('span', {}, replayTexts.changed)),
       html('table', { class: 'state' },
         html('thead', {}, html('tr', {}, html('th', { class: 'corner' }, texts.nodeColumn),
           ...membersOf(state).map(({ id }) => html('th', { scope: 'col' }, `${id}`)))),
         html('tbody', {}, ...[...stateRowsOf(state)].map(row))),
+      ...call ? [html('h3', {}, html('b', {}, replayTexts.call), html('span', {}, replayTexts.entries)),
+        html('div', { id: 'call' }, ...call.map(([label, ...text]) => html('p', {}, html('b', {}, label), ...text)))] : [],
       html('h3', {}, html('b', {}, replayTexts.printed)),
       html('pre', { id: 'printed' }, ...printed.map(({ node, text }) => html('span', { class: 'line' }, html('b', {}, replayTexts.printedBy(node)), text)),
         ...printed.length ? [] : [html('span', { class: 'line none' }, replayTexts.nothingPrinted)]));

@@ -132,6 +132,10 @@ final class Figure2 {
     int kept = turn.keptEntries();
     if (kept < turn.before().lastIndex()) {
       report(APPEND_ENTRIES, turn, "deleted entry %d without a request from a leader", kept + 1);
+    } else if (after.commitIndex() > turn.before().commitIndex()
+        && !turn.before().isLeader()
+        && !after.isLeader()) {
+      report(APPEND_ENTRIES, turn, "raised its commitIndex without a request from a leader");
     }
     for (LogEntry entry : after.log().subList(kept, after.lastIndex())) {
       if (!after.leads(entry.term())) {
@@ -154,6 +158,8 @@ final class Figure2 {
       report(STATE, turn, format, "votedFor");
     } else if (turn.durableEntries() < disk.log().size()) {
       report(STATE, turn, format, "entries");
+    } else if (after.termAt(after.commitIndex()) > 0) {
+      report(STATE, turn, "started with commitIndex %d instead of 0", after.commitIndex());
     }
   }
 

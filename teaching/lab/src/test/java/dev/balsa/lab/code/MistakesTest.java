@@ -487,6 +487,18 @@ final class MistakesTest {
               "log.termAt(index) != entry.term()",
               "log.termAt(index) < entry.term()"),
           new Mistake(
+              "commits as a candidate",
+              REPLICATION,
+              TIMEOUT,
+              "currentTerm++;",
+              "currentTerm++; commitIndex = log.lastIndex();"),
+          new Mistake(
+              "takes its disk for committed",
+              RESTART,
+              CONSTRUCTOR,
+              "super(environment);",
+              "super(environment); commitIndex = log.lastIndex();"),
+          new Mistake(
               "commits entries of old terms (Figure 8)",
               HARD_CASES,
               APPEND_RESPONSE,
