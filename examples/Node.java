@@ -29,7 +29,7 @@ class Node {
         if (node.isLeader()) {
           number.compute(old -> old == null ? 1 : old + 1); // returns when a majority has it
         }
-        Integer value = number.local().value(); // this node's copy, which may be out of date
+        Integer value = number.local().value(); // local() may be out of date, unlike get()
         String leader = node.leader().map(member -> "node " + member.id()).orElse("none");
         System.out.println("term " + node.status().term() + ", leader " + leader + ", number " + value);
       } catch (RequestFailedException failure) {

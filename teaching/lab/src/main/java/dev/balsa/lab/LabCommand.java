@@ -238,7 +238,8 @@ public final class LabCommand implements Callable<Integer> {
       boolean good = act.run(plan, report);
       System.out.println("Files and transcript: " + directory);
       if (!Student.of(directory).equals(Student.NONE)) {
-        System.out.println("To submit your work: balsa lab submit --dir " + plan.directory());
+        System.out.println(
+            "When you have done all parts: balsa lab submit --dir " + plan.directory());
       }
       return good ? ExitCode.DONE.number() : ExitCode.FAILED.number();
     }

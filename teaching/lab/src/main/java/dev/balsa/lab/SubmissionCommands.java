@@ -110,12 +110,12 @@ final class SubmissionCommands {
         out()
             .println(
                 quiz == null
-                    ? "Quiz: none. Save quiz.json from the page into the working directory."
+                    ? "Quiz: none. If it is assigned, save quiz.json into your lab directory."
                     : "Quiz: " + quiz.right() + " of " + quiz.of() + " correct.");
         out()
             .println(
                 challenges == null
-                    ? "Challenges: none. Save challenges.txt from the page into the working directory."
+                    ? "Challenges: none. If assigned, save challenges.txt into your lab directory."
                     : "Challenges: "
                         + challenges.solved().size()
                         + " of "
@@ -221,6 +221,16 @@ final class SubmissionCommands {
       Result result = Result.of(inspection, challengeJar);
       if (!json) {
         print(result);
+        for (String file : ArchiveFiles.WRITTEN_WORK) {
+          String missingFile =
+              ": none. If it is assigned, put it in " + shown(directory) + " and submit again.";
+          out()
+              .println(
+                  file
+                      + (inspection.writtenWork().containsKey(file)
+                          ? " is included."
+                          : missingFile));
+        }
       }
       String name = course.archive(inspection.student());
       String archive =

@@ -122,6 +122,12 @@ public final class EvidencePage {
         "2b", "The leader stops, and another is elected", FAILOVER, scenes.ends(), scenes.second());
     picture(
         "2c", "The old leader rejoins as a follower", REJOIN, scenes.returns(), scenes.caughtUp());
+    inspection
+        .writtenWork()
+        .forEach((file, content) ->
+            out.append(
+                "<section><h2>%s</h2><pre>%s</pre></section>\n"
+                    .formatted(file, text(content.replace("\r", "").replace("\t", "    ")))));
     return out.append("</body></html>\n").toString();
   }
 

@@ -3,6 +3,7 @@ package dev.balsa.lab.submission;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
@@ -43,6 +44,9 @@ public final class ArchiveFiles {
   /** The student's implementation of Raft. */
   public static final String CODE = "MyRaft.java";
 
+  /** The files that the lab sheet has a student write, which only the instructor assesses. */
+  public static final List<String> WRITTEN_WORK = List.of("answers.txt", "Node.java");
+
   /** The recording for the page. */
   static final String RECORDING = "run.ndjson";
 
@@ -50,15 +54,15 @@ public final class ArchiveFiles {
       Pattern.compile(
           "127\\.0\\.0\\.1_\\d{4,5}\\.(?:log|storage|state_machine)"
               + "|node[1-9]_(?:CUSTOMLOG\\.log|TRANSCRIPT\\.ndjson)"
-              + "|(?:MyRaft|Node)\\.java|student\\.json|quiz\\.json"
-              + "|(?:transcript|challenges|machine|answers)\\.txt"
+              + "|MyRaft\\.java|student\\.json|quiz\\.json"
+              + "|(?:transcript|challenges|machine)\\.txt"
               + "|run\\.ndjson(?:\\.gz)?|report\\.(?:html|pdf)");
 
   private ArchiveFiles() {}
 
   /** Returns whether a file with this name is part of a submission. */
   static boolean belongs(String name) {
-    return NAME.matcher(name).matches();
+    return NAME.matcher(name).matches() || WRITTEN_WORK.contains(name);
   }
 
   /** Opens a ZIP file whose entry names may be in a legacy encoding, as Windows writes them. */

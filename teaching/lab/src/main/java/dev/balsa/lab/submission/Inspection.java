@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param quiz null if there is no valid {@code quiz.json}
  * @param links the content of {@code challenges.txt}, or null if there is none
  * @param code the content of {@code MyRaft.java}, or null if there is none
+ * @param writtenWork the text of each file of {@link ArchiveFiles#WRITTEN_WORK} that is present
  * @param machine the student's own description of the machine; not verified
  * @param notes remarks that do not fail the run
  */
@@ -31,6 +34,7 @@ public record Inspection(
     @Nullable Quiz quiz,
     @Nullable String links,
     @Nullable String code,
+    Map<String, String> writtenWork,
     List<String> machine,
     List<String> notes) {
   /** The steps of the exercise. */
@@ -57,7 +61,7 @@ public record Inspection(
   /** Checks the nodes of a working directory against the given values, without a student. */
   public static Inspection ofNodes(Path directory, Assignment assignment) throws IOException {
     Run run = run(new DirectorySubmissionFiles(directory), assignment);
-    return new Inspection(Student.NONE, run, null, null, null, List.of(), List.of());
+    return new Inspection(Student.NONE, run, null, null, null, Map.of(), List.of(), List.of());
   }
 
   /** Checks a working directory against its own course profile. */
@@ -91,7 +95,7 @@ public record Inspection(
   /** Returns the result for an unreadable submission. */
   public static Inspection rejected(InconsistencyException reason) {
     return new Inspection(
-        Student.NONE, new Run.Rejected(reason), null, null, null, List.of(), List.of());
+        Student.NONE, new Run.Rejected(reason), null, null, null, Map.of(), List.of(), List.of());
   }
 
   static Inspection of(SubmissionFiles material, Course course) {
@@ -106,6 +110,10 @@ public record Inspection(
     String links = optional(material, ArchiveFiles.CHALLENGES, notes);
     String code = optional(material, ArchiveFiles.CODE, notes);
     String machine = optional(material, ArchiveFiles.MACHINE, notes);
+    Map<String, String> writtenWork = new LinkedHashMap<>();
+    for (String file : ArchiveFiles.WRITTEN_WORK) {
+      writtenWork.computeIfAbsent(file, _ -> optional(material, file, notes));
+    }
     Run run = run(material, course.assignment(student));
     return new Inspection(
         student,
@@ -113,6 +121,7 @@ public record Inspection(
         quiz,
         links,
         code,
+        writtenWork,
         machine == null ? List.of() : machine.lines().toList(),
         notes);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.submission.Inspection;
 import dev.balsa.lab.submission.LabFixtures;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,6 +21,7 @@ class EvidencePageTest {
   @BeforeEach
   void makeIt() throws Exception {
     Path done = LabFixtures.directory(directory, LabFixtures.ASHA, 0);
+    Files.writeString(done.resolve("answers.txt"), "1. <script>\r\n");
     page =
         EvidencePage.html(
             Inspection.ofDirectory(done), NAME, new Layout(done, 3, 8000), List.of("Java 25"));
@@ -43,6 +45,11 @@ class EvidencePageTest {
         .contains(">leader, term 1<", ">leader, term 2<", ">stopped<")
         .contains("{&quot;VARIABLE&quot;: &quot;somerandomhack-mfbuy&quot;}")
         .contains("{&quot;VARIABLE&quot;: &quot;HashCode-a5rbm&quot;}");
+  }
+
+  @Test
+  void showsTheAnswers() {
+    assertThat(page).contains("answers.txt</h2><pre>1. &lt;script&gt;\n");
   }
 
   @Test
