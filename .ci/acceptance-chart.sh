@@ -46,7 +46,8 @@ etcdctl_as() {
 client() { etcdctl_as balsa-client-tls "$@"; }
 
 # curl_port PORT CURL-OPTION ...: sends a request to the first member.
-curl_port() { curl -sS -m 30 "${@:2}" "https://balsa-0.balsa-headless.shop.svc.cluster.local:$1/version"; }
+# Over HTTP/2, curl may report a rejected certificate without the TLS alert.
+curl_port() { curl -sS -m 30 --http1.1 "${@:2}" "https://balsa-0.balsa-headless.shop.svc.cluster.local:$1/version"; }
 
 # Pod Security only warns about a workload, and rejects its pods later.
 validate() { k apply --server-side --dry-run=server --validate=strict --warnings-as-errors -f -; }

@@ -20,7 +20,10 @@ const (
 	allowedOrigin = "http://allowed.example:80"
 	key           = `{"key":"YQ=="}`
 	watch         = `{"create_request":{"key":"YQ=="}}`
+	largeKey      = `{"key":"Yw=="}`
 )
+
+var largePut = `{"key":"Yw==","value":"` + strings.Repeat("AAAA", 300_000) + `"}`
 
 func TestTransport(t *testing.T) {
 	matrix.Compare(t, func(t *testing.T, program member.Program) matrix.Verdicts {
@@ -66,6 +69,10 @@ func probeDefaults(t *testing.T, program member.Program, v matrix.Verdicts) {
 	probeSyntax(v, client)
 	probeJSON(v, client)
 	probeHTTP2(v, client, port(ports["https"]))
+	for name, url := range map[string]string{"https": ports["https"], "unixs": ports["unixs"], "https metrics": secureMetrics} {
+		probePathsOverHTTP2(v, name, port(url))
+	}
+	probeProxies(t, v, ports["https"])
 	probeWebSocket(v, client)
 	probeAuth(t, v, client)
 

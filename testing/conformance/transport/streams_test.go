@@ -170,6 +170,9 @@ func probeHTTP2(v matrix.Verdicts, plain, secure port) {
 	} {
 		v["gRPC: "+name] = rpc(call, body)
 	}
+	for _, size := range []int{20, 60, 100} {
+		v[fmt.Sprintf("gRPC: %d KiB of metadata", size)] = rpc(call, message, "A", strings.Repeat("a", size<<10))
+	}
 	v["gRPC: no TE"] = plain.http2(nil, call, message, "Content-Type", "application/grpc")
 	v["gRPC: GET"] = rpc("GET /etcdserverpb.KV/Range", "")
 	v["gRPC: path without a method"] = rpc("POST /a", message)
@@ -178,8 +181,10 @@ func probeHTTP2(v matrix.Verdicts, plain, secure port) {
 	v["gRPC: Health/List"] = rpc("POST /grpc.health.v1.Health/List", empty)
 	v["gRPC: too many pings"] = plain.pings(10)
 	v["HTTP/2: GET /health without TLS"] = plain.http2(nil, "GET /health", "")
-	v["HTTP/2: GET /health"] = secure.http2(h2, "GET /health", "")
-	v["HTTP/2: POST /v3/kv/range"] = secure.http2(h2, "POST /v3/kv/range", key)
+	v["HTTP/2: large request"] = secure.http2(h2, "POST /v3/kv/put", largePut)
+	v["HTTP/2: large response"] = secure.http2(h2, "POST /v3/kv/range", largeKey)
+	v["HTTP/2: keepalive"] = secure.http2(h2, "POST /v3/lease/keepalive", `{"ID":1}{"ID":2}`)
+	v["HTTP/2: Expect"] = secure.http2(h2, "POST /v3/kv/range", key, "Expect", "100-continue")
 	for _, offered := range []string{"h2", "h2 http/1.1", "http/1.1", "http/1.0", ""} {
 		conn, err := secure.dial(strings.Fields(offered)...)
 		v["ALPN: ["+offered+"]"] = "failed"
@@ -188,6 +193,14 @@ func probeHTTP2(v matrix.Verdicts, plain, secure port) {
 			conn.Close()
 		}
 	}
+}
+
+func probePathsOverHTTP2(v matrix.Verdicts, name string, p port) {
+	h2 := []string{"h2", "http/1.1"}
+	for _, line := range []string{"GET /health", "GET /readyz", "GET /version", "GET /metrics", "HEAD /metrics", "GET //health", "GET /nothing"} {
+		v[name+": HTTP/2 "+line] = p.http2(h2, line, "")
+	}
+	v[name+": HTTP/2 POST /v3/kv/range"] = p.http2(h2, "POST /v3/kv/range", key)
 }
 
 // pings sends keepalive pings far more often than --grpc-keepalive-min-time allows, and describes the GOAWAY.

@@ -17,12 +17,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 class StoreSizeTest {
   @Test
-  void statusCountsCompactedDataThatIsStillInTables(@TempDir Path directory) {
-    try (Fixture member = Fixture.start(directory, "--store-memory-bytes=0");
+  void statusCountsCompactedDataThatIsInTablesUpToNinetyPercentOfTheQuota(@TempDir Path directory) {
+    try (Fixture member =
+            Fixture.start(directory, "--store-memory-bytes=0", "--quota-backend-bytes=1100000");
         EtcdClient client =
             new EtcdClient(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), member.ports.get(1)))) {
-      member.run("put", "a", "v".repeat(100_000));
+      member.run("put", "a", "v".repeat(1_000_000));
       assertThat(member.run("snapshot").code()).isZero();
       member.run("del", "a");
       member.run("put", "b", "v");
@@ -30,7 +31,7 @@ class StoreSizeTest {
       client.call(Rpc.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build());
 
       assertThat(status(client).getDbSizeInUse()).isLessThan(1000);
-      Await.until("the size includes the table", () -> status(client).getDbSize() > 100_000);
+      Await.until("the size includes the table", () -> status(client).getDbSize() == 990_000);
     }
   }
 

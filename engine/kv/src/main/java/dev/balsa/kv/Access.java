@@ -107,6 +107,16 @@ public record Access(StoreView view, Caller caller) {
     }
   }
 
+  /**
+   * Rejects a signed token with an auth revision that the store has not reached, because it would
+   * survive a change of the password.
+   */
+  public void checkTokenRevision() {
+    if (caller instanceof Caller.Signed signed && signed.authRevision() > view.auth().revision()) {
+      throw new KvException(KvError.AUTH_OLD_REVISION);
+    }
+  }
+
   /** Checks that the caller has the root role. */
   public void checkRoot() {
     if (!isUnchecked() && !user(KvError.USER_NOT_FOUND).has(AuthState.ROOT)) {

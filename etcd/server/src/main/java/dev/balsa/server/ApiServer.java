@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The client ports of a {@link Server}. Each serves etcd's v3 API over gRPC, and these paths over
- * HTTP/1.1:
+ * HTTP/1.1 and HTTP/2:
  *
  * <ul>
  *   <li>POST /v3/…: the same methods as JSON, in the format of etcd's gateway

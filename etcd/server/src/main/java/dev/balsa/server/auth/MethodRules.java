@@ -25,6 +25,7 @@ import dev.balsa.server.kv.KvRequests;
 import dev.balsa.server.kv.SessionService;
 import dev.balsa.server.rpc.Protos;
 import dev.balsa.server.rpc.ServedMember;
+import java.util.Set;
 
 /**
  * The permissions that each method requires while authentication is enabled. Methods that are not
@@ -32,6 +33,9 @@ import dev.balsa.server.rpc.ServedMember;
  * that the call reads; the store checks each write when it applies it.
  */
 final class MethodRules {
+  private static final Set<String> PUBLIC =
+      Set.of("Auth/Authenticate", "Auth/AuthStatus", "Health/Check", "Health/Watch");
+
   private MethodRules() {}
 
   /**
@@ -51,12 +55,12 @@ final class MethodRules {
 
   /** Throws a {@link KvException} if the call is not permitted. */
   static void check(String method, Message request, Access access, ServedMember member) {
-    if (access.isUnchecked()) {
+    if (access.isUnchecked() || PUBLIC.contains(method)) {
       return;
     }
+    access.checkTokenRevision();
     StoreLimits limits = member.limits();
     switch (method) {
-      case "Auth/Authenticate", "Auth/AuthStatus", "Health/Check", "Health/Watch" -> {}
       // Clients expect each watch to be rejected individually, inside the stream.
       case "Watch/Watch" -> {}
       case "KV/Put",

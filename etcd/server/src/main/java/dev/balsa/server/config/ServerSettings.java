@@ -63,8 +63,8 @@ public record ServerSettings(
    *     60,000
    * @param requestTimeoutMillis how long a request may take to arrive after its first byte; 10 to
    *     3,600,000; the default is 20,000
-   * @param writeTimeoutMillis how long an HTTP/1.1 client may go without reading any of its
-   *     response; 10 to 3,600,000; the default is 10,000
+   * @param writeTimeoutMillis how long an HTTP client may go without reading any of its response;
+   *     10 to 3,600,000; the default is 10,000
    * @param responseTimeoutMillis how long the member may take to respond; its own timeout is
    *     shorter, so this only guards against a stuck member. It does not end a read that makes
    *     progress, a membership change or a defragmentation; 10 to 7,200,000; the default is 15,000

@@ -127,7 +127,7 @@ public final class EtcdMetrics {
   private void state(PrometheusText out, StoreView view) {
     out.gauge(
         "etcd_mvcc_db_total_size_in_bytes",
-        "Size of the store, including compacted data that is still in its tables.",
+        "Size of the store, including compacted data in its tables up to 90% of the quota.",
         member.dbSizeBytes(view));
     out.gauge(
         "etcd_mvcc_db_total_size_in_use_in_bytes",

@@ -91,11 +91,14 @@ public record ServedMember(
 
   /**
    * Returns etcd's {@code dbSize}: the size of all tables on disk, which include compacted data
-   * until it is cleaned, but at least the size of the store.
+   * until it is cleaned, but at least the size of the store. Alerts for etcd take a size near the
+   * quota to mean that writes are about to fail, so data that does not count toward the quota
+   * raises the size to at most 90% of it.
    */
   public long dbSizeBytes(StoreView view) {
     FileStatus files = node.fileStatus();
-    return Math.max(view.sizeBytes(), files.sizeBytes() + files.unlistedBytes());
+    long tableBytes = files.sizeBytes() + files.unlistedBytes();
+    return Math.max(view.sizeBytes(), Math.min(tableBytes, view.quotaBytes(limits()) / 10 * 9));
   }
 
   /**

@@ -51,6 +51,9 @@ final class ClientConnection extends ChannelDuplexHandler {
   private final Queue<ByteBuf> deferred = new ArrayDeque<>(2);
   private Charges charges;
 
+  /** Whether the client offered HTTP/1.1 in its TLS handshake, which gRPC clients do not. */
+  boolean offersHttp1;
+
   private long deferredBytes;
   private long unparsedBytes;
   private long queuedBytes;

@@ -18,7 +18,9 @@ final class FrameBoundaries {
   private int payloadBytesLeft = PREFACE_BYTES;
   private int headerBytes;
   private long header;
+  private long headerBlockBytes;
   private boolean inHeaderBlock;
+  private boolean hasRequest;
 
   /** Follows the readable bytes without consuming them. Returns the number of SETTINGS frames. */
   int scan(ByteBuf in) {
@@ -38,15 +40,28 @@ final class FrameBoundaries {
       if (++headerBytes == Http2CodecUtil.FRAME_HEADER_LENGTH) {
         byte type = (byte) (header >>> 8);
         settings += type == Http2FrameTypes.SETTINGS ? 1 : 0;
+        hasRequest |= type == Http2FrameTypes.HEADERS;
+        headerBlockBytes = inHeaderBlock ? headerBlockBytes : 0;
         inHeaderBlock =
             (type == Http2FrameTypes.HEADERS || type == Http2FrameTypes.CONTINUATION)
                 && (header & Http2Flags.END_HEADERS) == 0;
         payloadBytesLeft = (int) (header >>> 16);
+        headerBlockBytes += inHeaderBlock ? payloadBytesLeft : 0;
         headerBytes = 0;
         header = 0;
       }
     }
     return settings;
+  }
+
+  /** Returns whether the client has begun to send a request. */
+  boolean hasRequest() {
+    return hasRequest;
+  }
+
+  /** Returns the size of the current header block, without its last frame. */
+  long headerBlockBytes() {
+    return headerBlockBytes;
   }
 
   /** Returns whether the input so far ends within a frame or a header block. */

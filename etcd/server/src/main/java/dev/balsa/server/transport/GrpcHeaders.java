@@ -38,12 +38,11 @@ final class GrpcHeaders {
 
   /** Returns the response to a request that is not a valid gRPC call, or null if it is one. */
   static @Nullable Http2Headers rejection(Http2Headers request) {
-    CharSequence type = request.get(HttpHeaderNames.CONTENT_TYPE);
     CharSequence encoding = request.get(ENCODING);
-    if (type == null || !isGrpc(AsciiString.of(type))) {
+    if (!isGrpc(request)) {
       return malformed(
           HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE,
-          "HTTP/2 needs the content type application/grpc; use HTTP/1.1 for other requests");
+          "a call needs the content type application/grpc");
     }
     if (!AsciiString.contentEquals(HttpMethod.POST.asciiName(), request.method())) {
       return malformed(HttpResponseStatus.METHOD_NOT_ALLOWED, "a call needs the method POST");
@@ -63,7 +62,8 @@ final class GrpcHeaders {
   /**
    * Accepts a subtype or parameters, but not another protocol such as {@code application/grpc-web}.
    */
-  private static boolean isGrpc(AsciiString type) {
+  static boolean isGrpc(Http2Headers request) {
+    AsciiString type = AsciiString.of(request.get(HttpHeaderNames.CONTENT_TYPE, ""));
     return type.startsWith(GRPC)
         && (type.length() == GRPC.length() || "+;".indexOf(type.charAt(GRPC.length())) >= 0);
   }

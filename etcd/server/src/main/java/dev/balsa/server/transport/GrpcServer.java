@@ -67,9 +67,9 @@ public final class GrpcServer implements AutoCloseable {
     return path == null ? null : paths.get(AsciiString.of(path));
   }
 
-  /** Takes over a connection. Must be called on its event loop. */
-  void serve(ClientConnection client) {
-    GrpcConnection connection = new GrpcConnection(this, client);
+  /** Includes a new connection in the shutdown. Must be called on its event loop. */
+  void add(GrpcConnection connection) {
+    ClientConnection client = connection.client;
     connections.add(connection);
     client.channel.closeFuture().addListener(closed -> connections.remove(connection));
     // It may have missed the GOAWAY.

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A client therefore waits instead of being rejected, and a message that has memory can always be
  * completed. Data is copied as it arrives, so that a small frame does not retain a large buffer.
  */
-final class GrpcStream {
+final class GrpcStream implements StreamListener {
   /** The memory of an open call, excluding its headers. */
   static final int CALL_BYTES = 4 << 10;
 
@@ -115,7 +115,8 @@ final class GrpcStream {
     memory.awaitClient(true);
   }
 
-  void onData(ByteBuf data) {
+  @Override
+  public void onData(ByteBuf data) {
     if (call != null) {
       call.arrived(data.readableBytes());
     }
@@ -130,12 +131,14 @@ final class GrpcStream {
     }
   }
 
-  void onEnd() {
+  @Override
+  public void onEnd() {
     ended = true;
     readUnread();
   }
 
-  void onClosed() {
+  @Override
+  public void onClosed() {
     finish();
     if (owner != null) {
       owner.release();

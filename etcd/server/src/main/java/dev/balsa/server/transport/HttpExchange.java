@@ -36,7 +36,7 @@ import java.util.Objects;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One HTTP/1.1 request and its response, which may be chunked or a {@link WebSocket}. */
+/** One HTTP request and its response, which may be chunked or a {@link WebSocket}. */
 public final class HttpExchange extends Exchange {
   /**
    * An HTTP request.
@@ -316,7 +316,7 @@ public final class HttpExchange extends Exchange {
   }
 
   Origin origin() {
-    return ClientName.origin(context.channel());
+    return ClientName.origin(Objects.requireNonNull(connection).channel);
   }
 
   void markAuthenticated() {
@@ -324,7 +324,7 @@ public final class HttpExchange extends Exchange {
   }
 
   boolean isLocal() {
-    return ClientName.isLocal(context.channel());
+    return ClientName.isLocal(Objects.requireNonNull(connection).channel);
   }
 
   private FullHttpResponse response(Reply reply) {
@@ -346,7 +346,7 @@ public final class HttpExchange extends Exchange {
     return response;
   }
 
-  /** Closes the connection and discards any unsent data. */
+  /** Closes the connection, or resets the HTTP/2 stream, and discards any unsent data. */
   public void closeConnection() {
     context.channel().close();
   }

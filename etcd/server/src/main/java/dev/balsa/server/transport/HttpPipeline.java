@@ -29,7 +29,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Sets up a connection: its admission, TLS, and then HTTP/1.1 or gRPC. */
+/** Sets up a connection: its admission, TLS, and then HTTP/1.1 or HTTP/2. */
 public final class HttpPipeline extends ChannelInitializer<Channel> {
   private static final System.Logger LOG = AsyncLogger.of(HttpPipeline.class);
   private static final int CHUNK_BYTES_MAX = 64 << 10;
@@ -43,16 +43,16 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
   /** One read returns at most 64 KiB, and a request is at least 18 bytes. */
   private static final int REQUESTS_AHEAD_MAX = 4096;
 
-  private static final HttpHeadersFactory LIMITED_HEADERS = new LimitedHeaders();
+  static final HttpHeadersFactory LIMITED_HEADERS = new LimitedHeaders();
 
-  private final ServerSettings settings;
+  final ServerSettings settings;
+  final Routes routes;
+  final @Nullable GrpcServer grpc;
   private final Connections connections;
-  private final Routes routes;
   private final ClientLimits clientLimits;
   private final AllowedHosts hosts;
   private final @Nullable Certificates certificates;
   private final MemoryBudget budget;
-  private final @Nullable GrpcServer grpc;
   private final LogRateLimiter rejections = new LogRateLimiter();
   private volatile @Nullable HttpPipeline shared;
 
@@ -144,8 +144,10 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
             }
           });
       tls.engine()
-          .setHandshakeApplicationProtocolSelector(
-              (engine, offered) -> ProtocolSwitch.applicationProtocol(offered));
+          .setHandshakeApplicationProtocolSelector((engine, offered) -> {
+            connection.offersHttp1 = offered.contains("http/1.1");
+            return ProtocolSwitch.applicationProtocol(offered);
+          });
       channel.pipeline().addLast(tls);
       install(channel.pipeline(), connection);
       channel.pipeline().fireChannelActive();
@@ -170,19 +172,14 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
   }
 
   private void install(ChannelPipeline pipeline, ClientConnection connection) {
-    if (grpc == null) {
+    if (grpc == null && certificates == null) {
       installHttp(pipeline, connection);
     } else {
-      pipeline.addLast(
-          new ProtocolSwitch(
-              grpc,
-              connection,
-              settings.timeouts().idleTimeoutMillis(),
-              () -> installHttp(pipeline, connection)));
+      pipeline.addLast(new ProtocolSwitch(this, connection));
     }
   }
 
-  private void installHttp(ChannelPipeline pipeline, ClientConnection connection) {
+  void installHttp(ChannelPipeline pipeline, ClientConnection connection) {
     HttpDecoderConfig http =
         new HttpDecoderConfig()
             .setMaxInitialLineLength(HEADER_BYTES_MAX)
@@ -199,7 +196,12 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
         .addLast(
             new IdleStateHandler(
                 true, 0, settings.timeouts().writeTimeoutMillis(), 0, TimeUnit.MILLISECONDS))
-        .addLast(new RequestReader(settings, routes, clientLimits, hosts, connection, unparsed));
+        .addLast(newReader(connection, unparsed));
+  }
+
+  /** Returns a reader for a connection or, if {@code unparsed} is null, for one of its streams. */
+  RequestReader newReader(ClientConnection connection, @Nullable UnparsedInput unparsed) {
+    return new RequestReader(settings, routes, clientLimits, hosts, connection, unparsed);
   }
 
   /** Chooses between two initializers by the first byte of a connection. */

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the first bytes of a connection, installs the handlers for gRPC or HTTP/1.1, and passes the
- * bytes to them.
+ * Reads the first bytes of a connection, installs the handlers for HTTP/2 or HTTP/1.1, and passes
+ * the bytes to them.
  */
 final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
   /**
@@ -32,39 +32,33 @@ final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
           + (char) (EtcdClient.HEADER_BYTES_MAX >> 8)
           + (char) (EtcdClient.HEADER_BYTES_MAX & 0xff);
 
-  /** Enough for the preface and the first SETTINGS frame. */
-  private static final int HANDSHAKE_BYTES_MAX = 128;
+  /** Enough for the preface and the frames that precede the first request. */
+  private static final int HANDSHAKE_BYTES_MAX = 512;
 
   private static final int POLL_MILLIS = 25;
 
-  private final GrpcServer grpc;
+  private final HttpPipeline listener;
   private final ClientConnection connection;
-  private final int idleTimeoutMillis;
-  private final Runnable installHttp;
+  private final FrameBoundaries frames = new FrameBoundaries();
   private final ByteArrayOutputStream first = new ByteArrayOutputStream();
   private @Nullable ScheduledFuture<?> timeout;
   private boolean chosen;
 
   /** Creates a handler for a connection that has auto-read disabled. */
-  ProtocolSwitch(
-      GrpcServer grpc, ClientConnection connection, int idleTimeoutMillis, Runnable installHttp) {
-    this.grpc = grpc;
+  ProtocolSwitch(HttpPipeline listener, ClientConnection connection) {
+    this.listener = listener;
     this.connection = connection;
-    this.idleTimeoutMillis = idleTimeoutMillis;
-    this.installHttp = installHttp;
   }
 
-  /**
-   * Selects the ALPN protocol. gRPC clients offer only h2; browsers and curl offer both, and need
-   * HTTP/1.1.
-   */
+  /** Selects the ALPN protocol. A proxy that offers both needs h2 to forward gRPC. */
   static String applicationProtocol(List<String> offered) {
-    return Stream.of("http/1.1", "h2").filter(offered::contains).findFirst().orElse("");
+    return Stream.of("h2", "http/1.1").filter(offered::contains).findFirst().orElse("");
   }
 
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
     Runnable close = ctx::close;
+    int idleTimeoutMillis = listener.settings.timeouts().idleTimeoutMillis();
     timeout = ctx.executor().schedule(close, idleTimeoutMillis, TimeUnit.MILLISECONDS);
     ctx.read();
   }
@@ -78,6 +72,7 @@ final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+    frames.scan((ByteBuf) bytes);
     first.writeBytes(ByteBufUtil.getBytes((ByteBuf) bytes));
     ReferenceCountUtil.release(bytes);
   }
@@ -94,18 +89,28 @@ final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
     } else if (text.startsWith(PREFACE)) {
       serveWhenAdmitted(ctx, 0);
     } else {
-      installHttp.run();
+      listener.installHttp(ctx.pipeline(), connection);
       ctx.fireChannelActive();
       leave(ctx);
     }
   }
 
-  /** A gRPC client sends its calls to other members until it receives this member's SETTINGS. */
+  /**
+   * A gRPC client sends its calls to other members until it receives this member's SETTINGS.
+   * Delaying any other client would only fail its health checks.
+   */
   private void serveWhenAdmitted(ChannelHandlerContext ctx, long waitedMillis) {
-    if (grpc.gate.admitsConnection(waitedMillis)
+    GrpcServer grpc = listener.grpc;
+    if (grpc == null
+        || connection.offersHttp1
+        || frames.hasRequest()
+        || grpc.gate.admitsConnection(waitedMillis)
         || first.toString(StandardCharsets.ISO_8859_1).contains(BALSA_SETTING)) {
       if (ctx.channel().isActive()) {
-        grpc.serve(connection);
+        GrpcConnection http2 = new GrpcConnection(listener, connection);
+        if (grpc != null) {
+          grpc.add(http2);
+        }
         leave(ctx);
         connection.readContinuously();
       }

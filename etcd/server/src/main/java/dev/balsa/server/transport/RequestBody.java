@@ -8,8 +8,8 @@ import io.netty.handler.codec.http.HttpUtil;
 import java.io.ByteArrayOutputStream;
 
 /**
- * Collects the body of a connection's current HTTP/1.1 request, and holds the request's memory
- * until the response has been sent. Confined to the connection's event loop.
+ * Collects the body of a connection's current HTTP request, and holds the request's memory until
+ * the response has been sent. Confined to the connection's event loop.
  */
 final class RequestBody {
   /** The body is retained as JSON, as a message and as a command. */

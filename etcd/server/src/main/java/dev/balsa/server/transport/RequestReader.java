@@ -29,7 +29,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Reads complete HTTP requests from a connection, one at a time. */
+/** Reads complete HTTP requests from a connection, one at a time, or from an {@link HttpStream}. */
 final class RequestReader extends ChannelInboundHandlerAdapter {
   /*
    * Auto-read is off, and the next request is read only after the last response was sent. So
@@ -63,7 +63,10 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
   private final ClientLimits clientLimits;
   private final AllowedHosts hosts;
   private final ClientConnection connection;
-  private final UnparsedInput unparsed;
+
+  /** Null for an HTTP/2 stream, which charges its own input and shares the connection. */
+  private final @Nullable UnparsedInput unparsed;
+
   private final RequestBody body;
 
   private final Deque<Object> waiting = new ArrayDeque<>();
@@ -81,7 +84,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
       ClientLimits clientLimits,
       AllowedHosts hosts,
       ClientConnection connection,
-      UnparsedInput unparsed) {
+      @Nullable UnparsedInput unparsed) {
     this.settings = settings;
     this.routes = routes;
     this.clientLimits = clientLimits;
@@ -114,7 +117,9 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
       ctx.close();
       return;
     }
-    unparsed.parsed(object);
+    if (unparsed != null) {
+      unparsed.parsed(object);
+    }
     waiting.add(object);
     takeWaiting(ctx);
   }
@@ -125,7 +130,15 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
   }
 
   private void readMore(ChannelHandlerContext ctx) {
-    long inputBytes = unparsed.memoryBytes(waiting.size());
+    if (unparsed != null) {
+      chargeInput(ctx, unparsed.memoryBytes(waiting.size()));
+    }
+    if (isReading() && waiting.isEmpty()) {
+      ctx.read();
+    }
+  }
+
+  private void chargeInput(ChannelHandlerContext ctx, long inputBytes) {
     if (state == State.WAIT) {
       // Only the server delays a request that waits for memory, so it must not count as stalled.
       connection.unparsed(0);
@@ -139,9 +152,6 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
       // Pipelined requests can take megabytes, and their connection never appears stalled.
       connection.abort();
     }
-    if (isReading() && waiting.isEmpty()) {
-      ctx.read();
-    }
   }
 
   private boolean isReading() {
@@ -154,7 +164,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
       return;
     }
     taking = true;
-    while (isReading() && !waiting.isEmpty()) {
+    while (isReading() && !waiting.isEmpty() && ctx.channel().isActive()) {
       if (state == State.BODY
           && waiting.peek() instanceof HttpContent next
           && !body.reserve(head(), next, () -> resume(ctx, State.BODY))) {
@@ -212,7 +222,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
     boolean limited = routes.isLimited(target.path()) || target.redirect() != null;
     head = request;
     state = State.BODY;
-    connection.admitted.markIdle();
+    markIdle();
     arm(ctx, settings.timeouts().requestTimeoutMillis(), () -> onReadTimeout(ctx));
     client = limited ? clientLimits.of(connection.clientName()) : clientLimits.exempt();
     ApiError rejected = clientLimits.checkRate(client);
@@ -278,6 +288,9 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
       headers.remove(HttpHeaderNames.UPGRADE);
     }
     exchange.dispatched(headers, deadline, connection, body.memory);
+    if (unparsed == null) {
+      exchange.cancelOnDisconnect();
+    }
     String origin = headers.get(HttpHeaderNames.ORIGIN);
     if (origin != null && !exchange.admitOrigin(origin, settings.services())) {
       exchange.respond(
@@ -336,7 +349,11 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
   }
 
   private void next(ChannelHandlerContext ctx, boolean keepAlive) {
-    if (!keepAlive) {
+    if (unparsed == null) {
+      // A stream closes by itself once its response has been sent.
+      state = State.CLOSED;
+      disarm();
+    } else if (!keepAlive) {
       state = State.CLOSED;
       ctx.close();
     } else if (rateLimited && settings.rates().rejectedPauseMillis() > 0) {
@@ -355,12 +372,18 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
     if (state == State.CLOSED) {
       return;
     }
-    connection.admitted.markIdle();
+    markIdle();
     head = null;
     target = null;
     body.release();
     arm(ctx, settings.timeouts().idleTimeoutMillis(), ctx::close);
     resume(ctx, State.IDLE);
+  }
+
+  private void markIdle() {
+    if (unparsed != null) {
+      connection.admitted.markIdle();
+    }
   }
 
   private void arm(ChannelHandlerContext ctx, int millis, Runnable expired) {

@@ -1,4 +1,4 @@
-/** The client port: connections, gRPC, HTTP/1.1 and the JSON gateway. */
+/** The client port: connections, gRPC, HTTP and the JSON gateway. */
 @NullMarked
 package dev.balsa.server.transport;
 

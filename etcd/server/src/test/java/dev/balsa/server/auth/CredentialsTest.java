@@ -114,6 +114,20 @@ final class CredentialsTest {
   }
 
   @Test
+  void rejectsSignedTokenWithFutureRevision() throws Exception {
+    JsonWebTokens jwt = jwt("ES256");
+    try (SecuredMember member =
+        new SecuredMember(directory, new AuthSettings(jwt, 300, 4, false))) {
+      String token = jwt.sign(new Caller.Signed("root", 1L << 50), Instant.now());
+      TextClient root = member.client(member.running.address(), null, token);
+      assertEquals(KvError.AUTH_OLD_REVISION.text(), root.call("KV/Put", "key:'a'").error());
+      assertEquals(KvError.AUTH_OLD_REVISION.text(), root.call("KV/Range", "key:'a'").error());
+      assertEquals(KvError.AUTH_OLD_REVISION.text(), root.call("Auth/AuthDisable", "").error());
+      root.callOk("Auth/AuthStatus", "");
+    }
+  }
+
+  @Test
   void simpleTokenIsRenewedOnUseAndExpiresWhenIdle() throws Exception {
     try (SecuredMember member = new SecuredMember(directory, SecuredMember.QUICK)) {
       TextClient used = member.login("ann");

@@ -78,7 +78,29 @@ final class RawHttp2 implements AutoCloseable {
 
   /** Encodes a literal header field without indexing (RFC 7541, 6.2.2). */
   static String header(String name, String value) {
-    return "\0" + (char) name.length() + name + (char) value.length() + value;
+    return "\0" + (char) name.length() + name + length(value.length()) + value;
+  }
+
+  /** Encodes an integer with a prefix of seven bits (RFC 7541, 5.1). */
+  private static String length(int length) {
+    StringBuilder encoded = new StringBuilder().append((char) Math.min(length, 127));
+    int rest = length - 127;
+    for (; rest >= 128; rest >>= 7) {
+      encoded.append((char) (128 + rest % 128));
+    }
+    return (rest < 0 ? encoded : encoded.append((char) rest)).toString();
+  }
+
+  /** Sends a header block of any size. */
+  void sendHeaders(int stream, String block) throws IOException {
+    for (int at = 0; at < block.length(); at += FRAME_BYTES_MAX) {
+      int end = Math.min(block.length(), at + FRAME_BYTES_MAX);
+      send(
+          at == 0 ? HEADERS : CONTINUATION,
+          end == block.length() ? END_HEADERS : 0,
+          stream,
+          block.substring(at, end).getBytes(ISO_8859_1));
+    }
   }
 
   /** Returns a message with its gRPC prefix. */
