@@ -21,7 +21,17 @@ public final class Attack {
     /** The second client also opens a session. etcd has no sessions. */
     SESSIONS,
     /** The attack may reach the store's quota, at which a member must reject every client's put. */
-    FILLS_STORE
+    FILLS_STORE,
+    /** The attacker's writes take memory in the log and the store, outside the memory budget. */
+    WRITES,
+    /** The attacker uses TLS. */
+    TLS,
+    /** The other members are down, and the second client only probes. */
+    NO_LEADER,
+    /** With {@link #NO_LEADER}: the member has restarted, so it has never had a leader. */
+    RESTARTED,
+    /** The attack draws its calls from the seed, and runs longer. */
+    RANDOM
   }
 
   private final String name;

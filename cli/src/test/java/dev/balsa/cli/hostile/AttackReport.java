@@ -21,12 +21,17 @@ final class AttackReport {
     if (result.residentBytesMax() > 0) {
       parts.add((result.residentBytesMax() >> 20) + " MiB resident");
     }
-    String verdict = result.violations().isEmpty() ? "ok" : "FAILED";
-    return "%s, %s: %s after %d s; %s"
+    if (!result.heap().isEmpty()) {
+      parts.add(result.heap());
+    }
+    parts.addAll(result.violations());
+    // bin/campaign reads the first word if it stops a run.
+    String verdict = result.violations().isEmpty() ? "ok" : "FAIL";
+    return "%s %s, %s, after %d s: %s"
         .formatted(
+            verdict,
             server,
             result.attack(),
-            verdict,
             result.duration().toSeconds(),
             String.join(", ", parts));
   }

@@ -14,7 +14,8 @@ import java.util.Map;
  *     balsa_limit_reached_total} during the attack
  * @param operations how the second client was served
  * @param residentBytesMax the largest resident memory of a member, or 0 if it is unknown
- * @param incidents members that exited or did not recover, and lost writes
+ * @param heap the measurements of the {@link HeapOracle}, or an empty string for etcd
+ * @param incidents members that exited, held too much memory or did not recover, and lost writes
  */
 public record AttackResult(
     Attack attack,
@@ -23,6 +24,7 @@ public record AttackResult(
     Map<String, Long> limits,
     Map<Operation, Service> operations,
     long residentBytesMax,
+    String heap,
     List<String> incidents) {
 
   /**

@@ -50,6 +50,7 @@ class AttackTest {
   private List<String> violations(long stalls, Map<String, Long> limits, List<String> errors) {
     var puts = Map.of(Operation.PUT, new Service(99, errors, Duration.ZERO));
     var counts = Map.of(Count.STALLS, stalls, Count.REQUESTS, 1000L);
-    return new AttackResult(attack, Duration.ZERO, counts, limits, puts, 0, List.of()).violations();
+    return new AttackResult(attack, Duration.ZERO, counts, limits, puts, 0, "", List.of())
+        .violations();
   }
 }

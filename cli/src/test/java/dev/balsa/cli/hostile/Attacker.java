@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.balsa.cli.hostile.Http2Connection.Reading;
 import dev.balsa.etcd.client.ClientException;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.security.GeneralSecurityException;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,6 +23,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +57,7 @@ final class Attacker implements AutoCloseable {
 
   private final InetSocketAddress target;
   private final InetAddress source;
+  private final @Nullable SSLContext tls;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final AtomicLongArray counts = new AtomicLongArray(Count.values().length);
   private final AtomicLong sequence = new AtomicLong();
@@ -61,10 +66,35 @@ final class Attacker implements AutoCloseable {
   /** Guarded by itself. */
   private final SequencedSet<Socket> sockets = new LinkedHashSet<>();
 
-  Attacker(InetSocketAddress target, InetAddress source, Operator operator) {
+  Attacker(InetSocketAddress target, InetAddress source, Operator operator, boolean usesTls) {
+    this.tls = usesTls ? trustingContext() : null;
     this.target = target;
     this.source = source;
     this.operator = operator;
+  }
+
+  private static SSLContext trustingContext() {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Returns the socket to read and write, which adds TLS if the attack uses it. */
+  Socket layer(Socket socket, String protocol) throws IOException {
+    if (tls == null) {
+      return socket;
+    }
+    var secure =
+        (SSLSocket)
+            tls.getSocketFactory().createSocket(socket, "localhost", target.getPort(), true);
+    var parameters = secure.getSSLParameters();
+    parameters.setApplicationProtocols(new String[] {protocol});
+    secure.setSSLParameters(parameters);
+    return secure;
   }
 
   /** Runs a step once, on a new thread. */
@@ -135,7 +165,11 @@ final class Attacker implements AutoCloseable {
   }
 
   Http2Connection grpc(Reading reading) throws IOException {
-    Http2Connection connection = new Http2Connection(this, connect(reading), reading);
+    return grpc(reading, false);
+  }
+
+  Http2Connection grpc(Reading reading, boolean posesAsBalsa) throws IOException {
+    Http2Connection connection = new Http2Connection(this, connect(reading), reading, posesAsBalsa);
     if (reading != Reading.NEVER) {
       start(connection::read);
     }
@@ -143,12 +177,13 @@ final class Attacker implements AutoCloseable {
   }
 
   /**
-   * Sends text on a new connection.
+   * Sends text on a new connection, and returns it.
    *
    * @param reading {@code ALL}, {@code BRIEFLY} or {@code NEVER}
    */
-  void send(Reading reading, String text) throws IOException {
-    Socket socket = connect(reading);
+  Socket send(Reading reading, String text) throws IOException {
+    Socket plain = connect(reading);
+    Socket socket = layer(plain, "http/1.1");
     if (reading != Reading.NEVER) {
       start(() -> read(socket.getInputStream(), reading));
     }
@@ -159,6 +194,7 @@ final class Attacker implements AutoCloseable {
       count(Count.BYTES_SENT, length);
     }
     count(Count.REQUESTS, 1);
+    return plain;
   }
 
   private void read(InputStream in, Reading reading) throws IOException {

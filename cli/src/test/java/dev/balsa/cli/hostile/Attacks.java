@@ -35,11 +35,15 @@ import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
 import dev.balsa.etcd.rpc.SnapshotRequest;
 import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.etcd.session.OpenSessionRequest;
+import dev.balsa.testing.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The attacks. docs/internals/faults.md describes them. */
@@ -50,6 +54,12 @@ final class Attacks {
   private static final int MB = 1_000_000;
   private static final int HOUR_SECONDS = 3600;
 
+  /** The names of the attacks that append megabytes to the log. */
+  private static final Pattern WRITERS =
+      Pattern.compile(
+          ".*-writes|pinned-.*|.*-watchers|watch-fan-out|huge-revision|(tls-)?random"
+              + "|keepalives|lock-waiters|sessions|leases|keys");
+
   private Attacks() {}
 
   /** The attack on the quota is last, so that the members restart with a full store. */
@@ -58,7 +68,9 @@ final class Attacks {
     Stream.of(connections(), requests(), responses())
         .flatMap(List::stream)
         .forEach(each -> all.add(each.orLimit("connections", "memory", "heap")));
-    Stream.of(watchers(), work(), state()).forEach(all::addAll);
+    Stream.of(endedCalls(), random(), watchers(), work(), state()).forEach(all::addAll);
+    all.replaceAll(
+        each -> WRITERS.matcher(each.toString()).matches() ? each.with(Trait.WRITES) : each);
     return all;
   }
 
@@ -187,6 +199,63 @@ final class Attacks {
             STALLS,
             35,
             a -> pin(a, Rpc.SNAPSHOT, SnapshotRequest::getDefaultInstance)));
+  }
+
+  /** Calls that have ended, so that whatever still refers to them is not charged for it. */
+  private static List<Attack> endedCalls() {
+    byte[] empty = Http2Connection.flaggedAsCompressed(new byte[0]);
+    byte[] put = Http2Connection.encode(put(ATTACKER, 1));
+    var withToken = Map.of("content-type", "application/grpc", "token", "t".repeat(15_000));
+    Attacker.ConnectionStep resetCompressed =
+        c -> {
+          c.send(c.open("POST", "/" + Rpc.WATCH, Http2Connection.GRPC, false), empty, false);
+          c.cancel();
+        };
+    Consumer<Attacker> resetPuts =
+        a ->
+            a.repeat(
+                4,
+                0,
+                () -> {
+                  try (Http2Connection c = a.grpc(ALL, true)) {
+                    for (int i = 0; i < 1000; i++) {
+                      c.send(c.open("POST", "/" + Rpc.PUT, withToken, false), put, true);
+                      c.cancel();
+                    }
+                  }
+                });
+    // The first response uses up the window, so the short ones that follow cannot be sent.
+    Consumer<Attacker> unreadResults =
+        a ->
+            a.flood(
+                1,
+                NO_WINDOW,
+                c ->
+                    c.call(1, Rpc.RANGE, () -> range(LARGE))
+                        .call(200, Rpc.RANGE, () -> range("k".repeat(MB / 4))));
+    return List.of(
+        new Attack("reset-compressed", REQUESTS, 500_000, a -> a.flood(300, NEVER, resetCompressed))
+            .orLimit("memory")
+            .with(Trait.AUTHENTICATION),
+        new Attack("unread-results", BYTES_SENT, 60 * MB, unreadResults).orLimit("memory"),
+        new Attack("leaderless-resets", REQUESTS, 5000, resetPuts).with(Trait.NO_LEADER),
+        new Attack("restarted-resets", REQUESTS, 5000, resetPuts)
+            .with(Trait.NO_LEADER)
+            .with(Trait.RESTARTED));
+  }
+
+  private static List<Attack> random() {
+    return List.of(
+        random("random"),
+        random("tls-random").with(Trait.TLS),
+        random("anonymous-random").with(Trait.AUTHENTICATION),
+        random("leaderless-random").with(Trait.NO_LEADER),
+        random("restarted-tls-random").with(Trait.NO_LEADER).with(Trait.RESTARTED).with(Trait.TLS));
+  }
+
+  private static Attack random(String name) {
+    long seed = Seeds.FIRST + name.hashCode();
+    return new Attack(name, REQUESTS, 100, a -> RandomCalls.start(a, seed)).with(Trait.RANDOM);
   }
 
   private static List<Attack> watchers() {

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Attacks the leader of a cluster in one way after another, while a second client uses the same
- * member. After each attack, it checks that every member is running and has every acknowledged
- * write. After the last, it first kills and restarts all members. A cluster that does not recover
- * is replaced. Not thread-safe.
+ * member and a {@link HeapOracle} measures it. After each attack, it checks that every member is
+ * running and has every acknowledged write. After the last, it first kills and restarts all
+ * members. A cluster that does not recover is replaced. Not thread-safe.
  *
  * {@snippet :
  * try (HostileRun run = new HostileRun(3, command, LocalCluster::startAll, directory, 4L << 30)) {
@@ -41,6 +42,9 @@ public final class HostileRun implements AutoCloseable {
   /** How much longer an attack may run to reach its goal. */
   private static final Duration EXTENSION = Duration.ofSeconds(20);
 
+  private static final int RANDOM_TIME_FACTOR = 4;
+  private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(1500);
+  private static final String TLS_HOST = "127.0.0.3";
   private static final int TTL_SECONDS = 3;
   private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
@@ -53,7 +57,10 @@ public final class HostileRun implements AutoCloseable {
     void start(LocalCluster cluster) throws IOException, InterruptedException;
   }
 
-  private record Round(Attack attack, Duration time, Duration extension) {}
+  private record Round(Attack attack, Duration time, Duration extension, boolean checksHeap) {}
+
+  private record Outcome(
+      Duration duration, Map<Operation, Service> operations, Map<Count, Long> counts) {}
 
   private final int size;
   private final MemberCommand command;
@@ -119,12 +126,21 @@ public final class HostileRun implements AutoCloseable {
   public List<AttackResult> attack(
       List<Attack> attacks, Duration time, Consumer<AttackResult> listener)
       throws IOException, InterruptedException {
-    return run(attacks.stream().map(each -> new Round(each, time, EXTENSION)).toList(), listener);
+    return run(
+        attacks.stream()
+            .map(each ->
+                new Round(
+                    each,
+                    time.multipliedBy(each.has(Trait.RANDOM) ? RANDOM_TIME_FACTOR : 1),
+                    EXTENSION,
+                    true))
+            .toList(),
+        listener);
   }
 
   /**
    * Runs the attacks of an earlier run for as long as they ran there, except those that use methods
-   * that only Balsa has.
+   * that only Balsa has, or its probes without a leader. The heap is not checked.
    *
    * @throws IOException if a cluster cannot be started or prepared
    */
@@ -132,8 +148,9 @@ public final class HostileRun implements AutoCloseable {
       throws IOException, InterruptedException {
     return run(
         earlier.stream()
-            .filter(each -> !each.attack().has(Trait.SESSIONS))
-            .map(each -> new Round(each.attack(), each.duration(), Duration.ZERO))
+            .filter(
+                each -> !each.attack().has(Trait.SESSIONS) && !each.attack().has(Trait.NO_LEADER))
+            .map(each -> new Round(each.attack(), each.duration(), Duration.ZERO, false))
             .toList(),
         listener);
   }
@@ -141,10 +158,15 @@ public final class HostileRun implements AutoCloseable {
   private List<AttackResult> run(List<Round> rounds, Consumer<AttackResult> listener)
       throws IOException, InterruptedException {
     List<AttackResult> results = new ArrayList<>();
+    boolean needsTls = rounds.stream().anyMatch(round -> round.attack().has(Trait.TLS));
     for (Round round : rounds) {
       if (current == null) {
         acknowledged.clear();
-        current = LocalCluster.create(size, command, directory.resolve("cluster" + ++clusters));
+        current =
+            LocalCluster.create(
+                size,
+                needsTls ? this::configureWithTls : command,
+                directory.resolve("cluster" + ++clusters));
         starter.start(current);
       }
       results.add(run(current, round, results.size() == rounds.size() - 1));
@@ -153,38 +175,53 @@ public final class HostileRun implements AutoCloseable {
     return results;
   }
 
+  /** Adds a listener on another address, so that plaintext connections cost what they did. */
+  private void configureWithTls(
+      ProcessBuilder process, LocalMember member, List<LocalMember> members) {
+    command.configure(process, member, members);
+    String url = ",https://" + TLS_HOST + ":" + member.clientPort();
+    process
+        .command()
+        .replaceAll(word -> word.startsWith("--listen-client-urls=") ? word + url : word);
+    process.command().add("--auto-tls");
+  }
+
   private AttackResult run(LocalCluster cluster, Round round, boolean restarts)
       throws IOException, InterruptedException {
     Attack attack = round.attack();
     LocalMember leader = cluster.member(cluster.awaitLeader());
-    InetAddress source = attack.has(Trait.SHARED_ADDRESS) ? SHARED_ADDRESS : attackerAddress;
     try (Operator operator = new Operator(leader);
         MemoryWatch memory = new MemoryWatch(cluster, residentBytesMax)) {
       retry(cluster, () -> operator.prepare(attack));
-      Map<String, Long> before = operator.limitsReached();
-      Duration duration;
-      Map<Operation, Service> operations;
-      Map<Count, Long> counts;
-      try (SecondClient second = new SecondClient(leader, attack, acknowledged, ttlSeconds);
-          Attacker attacker = new Attacker(leader.clientAddress(), source, operator)) {
-        second.start();
-        long start = System.nanoTime();
-        attack.start(attacker);
-        Thread.sleep(round.time());
-        while (since(start).compareTo(round.time().plus(round.extension())) < 0
-            && !second.hasFailed()
-            && !attack.isEffective(attacker.counts(), Map.of())
-            && !attack.isEffective(Map.of(), limitsSince(before, operator))) {
-          Thread.sleep(POLL_INTERVAL);
+      long[] others =
+          cluster.ids().stream().mapToLong(id -> id).filter(id -> id != leader.id()).toArray();
+      if (attack.has(Trait.NO_LEADER)) {
+        cluster.kill(others);
+        if (attack.has(Trait.RESTARTED)) {
+          cluster.kill(leader.id());
+          cluster.start(leader.id());
         }
-        duration = since(start);
-        operations = second.finish();
-        counts = attacker.counts();
-      } catch (ClientException e) {
-        throw new IOException("a request failed before " + attack + ": " + e.getMessage(), e);
+        cluster.await("the member has no leader", operator::isLeaderless);
       }
+      Map<String, Long> before = operator.limitsReached();
+      HeapOracle heap =
+          round.checksHeap() ? oracle(cluster.process(leader.id()), operator, attack) : null;
+      Outcome outcome =
+          perform(round, leader, operator, before, heap == null ? () -> {} : heap::sample);
       Map<String, Long> limits = limitsSince(before, operator);
       List<String> incidents = new ArrayList<>();
+      if (heap != null) {
+        long start = System.nanoTime();
+        while (!heap.hasReturned() && since(start).compareTo(RECOVERY_TIMEOUT) < 0) {
+          Thread.sleep(POLL_INTERVAL);
+        }
+        incidents.addAll(heap.violations());
+      }
+      if (attack.has(Trait.NO_LEADER)) {
+        for (long id : others) {
+          cluster.start(id);
+        }
+      }
       try {
         try {
           incidents.addAll(recover(cluster, operator, attack, restarts));
@@ -201,7 +238,54 @@ public final class HostileRun implements AutoCloseable {
         close();
       }
       return new AttackResult(
-          attack, duration, counts, limits, operations, memory.peakBytes(), incidents);
+          attack,
+          outcome.duration(),
+          outcome.counts(),
+          limits,
+          outcome.operations(),
+          memory.peakBytes(),
+          Objects.toString(heap, ""),
+          incidents);
+    }
+  }
+
+  /** The limits of the log and the store grow with the heap, as the budget does. */
+  private static HeapOracle oracle(ChildProcess member, Operator operator, Attack attack)
+      throws IOException {
+    long budgetBytes = operator.budgetBytes();
+    long storeBytes = attack.has(Trait.WRITES) ? budgetBytes * 3 / 4 : 0;
+    return new HeapOracle(() -> LiveHeap.of(member.pid()), budgetBytes, storeBytes);
+  }
+
+  private Outcome perform(
+      Round round, LocalMember member, Operator operator, Map<String, Long> before, Runnable sample)
+      throws IOException, InterruptedException {
+    Attack attack = round.attack();
+    InetAddress source = attack.has(Trait.SHARED_ADDRESS) ? SHARED_ADDRESS : attackerAddress;
+    boolean usesTls = attack.has(Trait.TLS);
+    var target =
+        usesTls ? new InetSocketAddress(TLS_HOST, member.clientPort()) : member.clientAddress();
+    try (SecondClient second = new SecondClient(member, attack, acknowledged, ttlSeconds);
+        Attacker attacker = new Attacker(target, source, operator, usesTls)) {
+      second.start();
+      long start = System.nanoTime();
+      long sampled = start;
+      attack.start(attacker);
+      while (since(start).compareTo(round.time()) < 0
+          || (since(start).compareTo(round.time().plus(round.extension())) < 0
+              && !second.hasFailed()
+              && !attack.isEffective(attacker.counts(), Map.of())
+              && !attack.isEffective(Map.of(), limitsSince(before, operator)))) {
+        if (since(sampled).compareTo(SAMPLE_INTERVAL) >= 0) {
+          sample.run();
+          sampled = System.nanoTime();
+        }
+        Thread.sleep(POLL_INTERVAL);
+      }
+      sample.run();
+      return new Outcome(since(start), second.finish(), attacker.counts());
+    } catch (ClientException e) {
+      throw new IOException("a request failed before " + attack + ": " + e.getMessage(), e);
     }
   }
 

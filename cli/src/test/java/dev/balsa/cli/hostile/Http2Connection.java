@@ -3,6 +3,7 @@ package dev.balsa.cli.hostile;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.protobuf.Message;
+import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -10,6 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -38,6 +40,8 @@ final class Http2Connection implements AutoCloseable {
     NEVER
   }
 
+  static final Map<String, String> GRPC =
+      Map.of("content-type", "application/grpc", "te", "trailers");
   static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 
   private static final int DATA = 0;
@@ -46,12 +50,14 @@ final class Http2Connection implements AutoCloseable {
   private static final int SETTINGS = 4;
   private static final int PING = 6;
   private static final int WINDOW_UPDATE = 8;
+  private static final int CONTINUATION = 9;
 
   private static final int END_STREAM = 1;
   private static final int ACK = 1;
   private static final int END_HEADERS = 4;
   private static final int CANCEL = 8;
   private static final short INITIAL_WINDOW_SIZE = 4;
+  private static final short MAX_HEADER_LIST_SIZE = 6;
 
   private static final int WINDOW_BYTES = 65_535;
   private static final int FRAME_BYTES_MAX = 16_384;
@@ -70,6 +76,7 @@ final class Http2Connection implements AutoCloseable {
 
   private final Attacker attacker;
   private final Socket socket;
+  private final InputStream input;
   private final Reading reading;
   private final DataOutputStream out;
   private int lastId = -1;
@@ -80,15 +87,23 @@ final class Http2Connection implements AutoCloseable {
   private long streamWindowBytes = WINDOW_BYTES;
   private boolean closed;
 
-  Http2Connection(Attacker attacker, Socket socket, Reading reading) throws IOException {
+  Http2Connection(Attacker attacker, Socket socket, Reading reading, boolean posesAsBalsa)
+      throws IOException {
     this.attacker = attacker;
     this.socket = socket;
     this.reading = reading;
-    this.out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+    Socket layered = attacker.layer(socket, "h2");
+    this.input = layered.getInputStream();
+    this.out = new DataOutputStream(new BufferedOutputStream(layered.getOutputStream()));
     out.writeBytes(PREFACE);
     // With the largest windows and an early acknowledgment, the reader never has to write.
     int window = reading == Reading.NO_WINDOW ? WINDOW_BYTES : Integer.MAX_VALUE;
     frame(SETTINGS, 0, 0, ByteBuffer.allocate(6).putShort(INITIAL_WINDOW_SIZE).putInt(window));
+    if (posesAsBalsa) {
+      // A member neither delays nor redirects the client that it recognizes by this setting.
+      var setting = ByteBuffer.allocate(6).putShort(MAX_HEADER_LIST_SIZE);
+      frame(SETTINGS, 0, 0, setting.putInt(EtcdClient.HEADER_BYTES_MAX));
+    }
     frame(SETTINGS, ACK, 0, ByteBuffer.allocate(0));
     if (window > WINDOW_BYTES) {
       frame(WINDOW_UPDATE, 0, 0, ByteBuffer.allocate(4).putInt(window - WINDOW_BYTES));
@@ -101,6 +116,17 @@ final class Http2Connection implements AutoCloseable {
     byte[] bytes = message.toByteArray();
     ByteBuffer framed = ByteBuffer.allocate(MESSAGE_HEADER_BYTES + bytes.length);
     return framed.put((byte) 0).putInt(bytes.length).put(bytes).array();
+  }
+
+  /** Returns any bytes with the prefix of a compressed message. */
+  static byte[] flaggedAsCompressed(byte[] bytes) {
+    ByteBuffer framed = ByteBuffer.allocate(MESSAGE_HEADER_BYTES + bytes.length);
+    return framed.put((byte) 1).putInt(bytes.length).put(bytes).array();
+  }
+
+  /** Sends a part of a body, unless the call ends first. The frames are buffered. */
+  void send(int id, byte[] part, boolean isLast) throws IOException, InterruptedException {
+    data(id, part, isLast ? END_STREAM : 0, Long.MAX_VALUE);
   }
 
   /** Starts calls that each have one request, without waiting for their responses. */
@@ -141,9 +167,13 @@ final class Http2Connection implements AutoCloseable {
 
   /** Cancels the most recent call. The frame is buffered. */
   void cancel() throws IOException {
-    frame(RST_STREAM, 0, lastId, ByteBuffer.allocate(4).putInt(CANCEL));
+    cancel(lastId);
+  }
+
+  void cancel(int id) throws IOException {
+    frame(RST_STREAM, 0, id, ByteBuffer.allocate(4).putInt(CANCEL));
     synchronized (this) {
-      streams.remove(lastId);
+      streams.remove(id);
     }
   }
 
@@ -177,38 +207,58 @@ final class Http2Connection implements AutoCloseable {
     requireOpen();
   }
 
-  private Http2Connection flush() throws IOException {
+  Http2Connection flush() throws IOException {
     out.flush();
     return this;
   }
 
   private int headers(String method, int flags) throws IOException {
-    // HPACK (RFC 7541): POST and http from the static table, then :path, :authority, content-type
-    // and te as literals that are not indexed.
+    return open("POST", "/" + method, GRPC, flags == END_STREAM);
+  }
+
+  /** Opens a stream, and returns its ID. The frames are buffered. */
+  int open(String method, String path, Map<String, String> headers, boolean isLast)
+      throws IOException {
+    // HPACK (RFC 7541): the method and http from the static table, then :path, :authority and the
+    // rest as literals that are not indexed.
     ByteArrayOutputStream block = new ByteArrayOutputStream();
-    block.writeBytes(new byte[] {(byte) 0x83, (byte) 0x86, 4});
-    literal(block, "/" + method);
+    block.writeBytes(new byte[] {(byte) (method.equals("GET") ? 0x82 : 0x83), (byte) 0x86, 4});
+    literal(block, path);
     block.write(1);
     literal(block, "localhost");
-    block.writeBytes(new byte[] {15, 16});
-    literal(block, "application/grpc");
-    block.write(0);
-    literal(block, "te");
-    literal(block, "trailers");
+    headers.forEach((name, value) -> {
+      block.write(0);
+      literal(block, name);
+      literal(block, value);
+    });
     lastId += 2;
     if (reading != Reading.NEVER) {
       synchronized (this) {
         streams.put(lastId, new Stream());
       }
     }
-    frame(HEADERS, flags | END_HEADERS, lastId, ByteBuffer.wrap(block.toByteArray()));
+    byte[] bytes = block.toByteArray();
+    for (int sent = 0; sent < bytes.length; sent += FRAME_BYTES_MAX) {
+      int length = Math.min(bytes.length - sent, FRAME_BYTES_MAX);
+      int flags =
+          (sent == 0 && isLast ? END_STREAM : 0)
+              | (sent + length == bytes.length ? END_HEADERS : 0);
+      frameHeader(length, sent == 0 ? HEADERS : CONTINUATION, flags, lastId);
+      out.write(bytes, sent, length);
+    }
     attacker.count(Count.REQUESTS, 1);
     return lastId;
   }
 
-  /** The text must be shorter than 127 characters. */
   private static void literal(ByteArrayOutputStream block, String text) {
-    block.write(text.length());
+    int length = text.length();
+    if (length >= 127) {
+      block.write(127);
+      for (length -= 127; length >= 128; length >>= 7) {
+        block.write(length | 128);
+      }
+    }
+    block.write(length);
     block.writeBytes(text.getBytes(US_ASCII));
   }
 
@@ -257,7 +307,7 @@ final class Http2Connection implements AutoCloseable {
     }
   }
 
-  private void frame(int type, int flags, int id, ByteBuffer payload) throws IOException {
+  void frame(int type, int flags, int id, ByteBuffer payload) throws IOException {
     frameHeader(payload.capacity(), type, flags, id);
     out.write(payload.array());
   }
@@ -273,7 +323,7 @@ final class Http2Connection implements AutoCloseable {
     byte[] payload = new byte[FRAME_BYTES_MAX];
     long received = 0;
     try {
-      var in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+      var in = new DataInputStream(new BufferedInputStream(input));
       while (reading != Reading.BRIEFLY || received < WINDOW_BYTES) {
         int lengthAndType = in.readInt();
         int length = lengthAndType >>> 8;

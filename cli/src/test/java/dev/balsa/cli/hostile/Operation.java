@@ -17,7 +17,9 @@ public enum Operation {
   /** Logs in; only while authentication is enabled. */
   LOGIN,
   /** Opens and closes a session; only during the attack on sessions. */
-  SESSION;
+  SESSION,
+  /** Reads {@code /livez} on a new connection; the only operation without a leader. */
+  PROBE;
 
   /** Returns the name in lowercase. */
   @Override

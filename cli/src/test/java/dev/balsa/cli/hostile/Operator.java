@@ -66,6 +66,8 @@ final class Operator implements AutoCloseable {
       Rpc.read("etcdserverpb.Maintenance/Alarm", AlarmResponse.getDefaultInstance());
   private static final Pattern LIMIT_REACHED =
       Pattern.compile("(?m)^balsa_limit_reached_total\\{limit=\"([^\"]+)\"} (\\d+)");
+  private static final Pattern BUDGET =
+      Pattern.compile("(?m)^balsa_limit_max\\{limit=\"memory\"} (\\d+)");
   private static final int REVOCATIONS_PER_BATCH = 500;
 
   private final LocalMember member;
@@ -137,6 +139,21 @@ final class Operator implements AutoCloseable {
         .results()
         .forEach(each -> limits.put(each.group(1), Long.parseLong(each.group(2))));
     return limits;
+  }
+
+  /** Returns the size of the member's memory budget. */
+  long budgetBytes() throws IOException {
+    var metric = BUDGET.matcher(member.httpGet("/metrics", TIMEOUT)).results().findAny();
+    return Long.parseLong(metric.orElseThrow().group(1));
+  }
+
+  /** Returns whether the member responds, and knows no leader. */
+  boolean isLeaderless() {
+    try {
+      return member.httpGet("/metrics", TIMEOUT).contains("\netcd_server_has_leader 0");
+    } catch (IOException starting) {
+      return false;
+    }
   }
 
   private void load(String prefix, int keys, int keysPerTxn, int valueBytes) {

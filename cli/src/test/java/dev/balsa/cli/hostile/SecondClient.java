@@ -86,6 +86,9 @@ final class SecondClient implements AutoCloseable {
             Operation.WATCH,
             Operation.CONNECT,
             Operation.KEEPALIVE));
+    if (attack.has(Trait.NO_LEADER)) {
+      operations = List.of(Operation.PROBE);
+    }
     for (Operation operation : operations) {
       perform(operation);
     }
@@ -142,6 +145,7 @@ final class SecondClient implements AutoCloseable {
       case WATCH -> watch();
       case KEEPALIVE -> keepAlive();
       case CONNECT -> connect();
+      case PROBE -> member.httpGet("/livez", Operator.TIMEOUT);
       case LOGIN -> client.login(Operator.USER, Operator.PASSWORD);
       case SESSION -> {
         var session = client.call(SessionRpc.OPEN, OpenSessionRequest.getDefaultInstance());

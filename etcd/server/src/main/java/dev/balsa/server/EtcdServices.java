@@ -43,6 +43,7 @@ final class EtcdServices implements AutoCloseable {
   private final List<Runnable> closers = new ArrayList<>();
   private final MetricsService metrics;
   final CallGate gate;
+  final StoreAccess store;
 
   /** Runs short tasks. It outlives {@link #close}, so that open calls can finish. */
   final WorkerPool encoders;
@@ -61,12 +62,12 @@ final class EtcdServices implements AutoCloseable {
     this.encoders = encoders;
     methods = new MethodTable(workers, encoders);
     GrpcMetrics calls = new GrpcMetrics(methods, settings.services().latencyHistograms());
-    gate = new CallGate(member, methods, settings.services().events());
+    Readers readers = new Readers(member.store(), readerPool);
+    store = new StoreAccess(member, settings, clientLimits.tracker(), readers);
+    gate = new CallGate(member, store, methods, settings.services().events());
     methods.intercept(gate);
     closers.add(gate::close);
     GrpcHealthService.addTo(methods, member.node());
-    Readers readers = new Readers(member.store(), readerPool);
-    StoreAccess store = new StoreAccess(member, settings, clientLimits.tracker(), readers);
     StoreReads reads = new StoreReads(member, store, readers);
     new SnapshotService(store, reads).addTo(methods);
     new KvService(member, store, reads).addTo(methods);

@@ -72,7 +72,9 @@ final class Router implements Routes {
     if (scope == Scope.NONE) {
       return;
     }
-    new HealthService(member, settings).pages().forEach((path, page) -> addProbe(path, GET, page));
+    new HealthService(member, services.store, settings)
+        .pages()
+        .forEach((path, page) -> addProbe(path, GET, page));
     addProbe(
         "/metrics",
         ANY,

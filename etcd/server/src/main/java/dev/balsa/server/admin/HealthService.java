@@ -14,6 +14,7 @@ import dev.balsa.server.config.Version;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.Reply;
 import dev.balsa.server.rpc.ServedMember;
+import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.server.transport.HttpExchange;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.EnumMap;
@@ -45,9 +46,11 @@ public final class HealthService {
   }
 
   private final ServedMember member;
+  private final StoreAccess store;
   private final int timeoutMillis;
 
-  public HealthService(ServedMember member, ServerSettings settings) {
+  public HealthService(ServedMember member, StoreAccess store, ServerSettings settings) {
+    this.store = store;
     this.member = member;
     this.timeoutMillis = settings.timeouts().healthTimeoutMillis();
   }
@@ -98,19 +101,19 @@ public final class HealthService {
       return CompletableFuture.completedFuture("SNAPSHOT ERROR:" + snapshotProblem.get());
     }
     if ("true".equals(exchange.request().query().get("serializable"))) {
-      return failure(Probe.SERIALIZABLE_READ)
+      return failure(exchange, Probe.SERIALIZABLE_READ)
           .thenApply(reason -> reason.isEmpty() ? reason : "RANGE ERROR:" + reason);
     }
     return member.node().coreStatus().leader() == HardState.NONE
         ? CompletableFuture.completedFuture("RAFT NO LEADER")
-        : linearizableRead("RANGE ERROR:");
+        : linearizableRead(exchange, "RANGE ERROR:");
   }
 
   private void report(HttpExchange exchange, List<Probe> probes) {
     Map<Probe, CompletableFuture<String>> failures = new EnumMap<>(Probe.class);
     probes.stream()
         .filter(each -> !isExcluded(exchange, each.key()))
-        .forEach(each -> failures.put(each, failure(each)));
+        .forEach(each -> failures.put(each, failure(exchange, each)));
     CompletableFuture.allOf(failures.values().toArray(CompletableFuture<?>[]::new))
         .thenRunAsync(
             () -> {
@@ -137,7 +140,7 @@ public final class HealthService {
   }
 
   /** Returns the reason why a check fails, or an empty string if it passes. */
-  private CompletableFuture<String> failure(Probe probe) {
+  private CompletableFuture<String> failure(HttpExchange exchange, Probe probe) {
     NodeStatus status = member.node().status();
     RepairStatus repair = status.repair();
     return switch (probe) {
@@ -152,7 +155,8 @@ public final class HealthService {
       // is loading.
       case SERIALIZABLE_READ ->
           failsIf(status.phase() != NodeStatus.Phase.RUNNING, "this member has stopped");
-      case LINEARIZABLE_READ -> linearizableRead("no quorum, or this member is lagging: ");
+      case LINEARIZABLE_READ ->
+          linearizableRead(exchange, "no quorum, or this member is lagging: ");
       // A future voter counts as a learner, or a rolling restart could continue without its vote.
       case NON_LEARNER ->
           failsIf(
@@ -167,12 +171,13 @@ public final class HealthService {
   }
 
   /** Also waits for the disk, so that a backup after this check has all acknowledged writes. */
-  private CompletableFuture<String> linearizableRead(String prefix) {
+  private CompletableFuture<String> linearizableRead(HttpExchange exchange, String prefix) {
     CompletableFuture<String> checked =
-        member
-            .node()
-            .read(() -> "")
-            .thenCompose(healthy -> member.node().synced().thenApply(synced -> healthy));
+        store
+            .caughtUp(exchange)
+            .thenCompose(done -> member.node().synced().thenApply(synced -> ""));
+    // Unlike canceling, this creates no exception. Nobody reads the reason.
+    exchange.enqueued(() -> checked.complete("canceled"));
     return Daemons.orTimeout(checked, timeoutMillis)
         .exceptionally(failure -> prefix + ApiError.of(failure).message());
   }

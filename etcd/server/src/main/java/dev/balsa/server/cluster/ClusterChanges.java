@@ -68,11 +68,10 @@ public final class ClusterChanges {
         };
     // The read ensures that a member which lags does not reject a valid change.
     CompletableFuture<?> prepared =
-        member
-            .node()
-            .read(() -> member.node().status().members().configuration())
-            .thenCompose(now -> {
-              precondition.accept(now);
+        store
+            .caughtUp(call)
+            .thenCompose(done -> {
+              precondition.accept(member.node().status().members().configuration());
               // Stored later, the URLs could overwrite the name that the new member publishes.
               return change.adds() ? storeUrls(change) : CompletableFuture.completedFuture(null);
             });
@@ -122,16 +121,15 @@ public final class ClusterChanges {
 
   private static <T> void whenDone(
       Call call, boolean isEtcd, CompletableFuture<T> future, Consumer<T> then) {
-    var unused =
-        future.whenCompleteAsync(
-            (result, thrown) -> {
-              switch (thrown instanceof CompletionException ? thrown.getCause() : thrown) {
-                case NotDone notDone -> call.reject(error(notDone, isEtcd));
-                case ApiException rejected -> call.reject(rejected.error());
-                case null, default -> call.resume(result, thrown, then);
-              }
-            },
-            call.executor());
+    call.whenComplete(
+        future,
+        (result, thrown) -> {
+          switch (thrown instanceof CompletionException ? thrown.getCause() : thrown) {
+            case NotDone notDone -> call.reject(error(notDone, isEtcd));
+            case ApiException rejected -> call.reject(rejected.error());
+            case null, default -> call.resume(result, thrown, then);
+          }
+        });
   }
 
   private static ApiError error(NotDone notDone, boolean isEtcd) {

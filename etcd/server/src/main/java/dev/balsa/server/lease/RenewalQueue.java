@@ -7,6 +7,7 @@ import dev.balsa.kv.responses.Response;
 import dev.balsa.node.RequestException;
 import dev.balsa.server.limits.WeightedFairQueue;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,9 @@ final class RenewalQueue {
   private static final class Renewal {
     final long id;
     final Caller caller;
-    final Listener listener;
+
+    /** Null once the stream has been canceled. */
+    @Nullable Listener listener;
 
     Renewal(long id, Caller caller, Listener listener) {
       this.id = id;
@@ -57,6 +60,7 @@ final class RenewalQueue {
   private final Executor afterPause;
   private final int idsMax;
   private final WeightedFairQueue<Renewal> waiting = new WeightedFairQueue<>(ignored -> 1);
+  private final Map<Listener, List<Renewal>> proposed = new HashMap<>();
   private boolean busy;
   private int entriesInFlight;
 
@@ -85,9 +89,11 @@ final class RenewalQueue {
     }
   }
 
-  /** Drops the renewals of a stream that have not been proposed. */
+  /** Drops the renewals of a stream that have not been proposed, and all references to it. */
   void cancel(Listener listener) {
     waiting.removeAll(listener);
+    proposed.getOrDefault(listener, List.of()).forEach(renewal -> renewal.listener = null);
+    proposed.remove(listener);
   }
 
   /** Returns whether a stream must not add more until one of its renewals has completed. */
@@ -96,12 +102,14 @@ final class RenewalQueue {
   }
 
   private void proposeNext() {
+    proposed.clear();
     Map<Caller, List<Renewal>> entries = new LinkedHashMap<>();
     for (int ids = 0; ids < idsMax && entries.size() < ENTRIES_PER_BATCH_MAX; ids++) {
       Renewal next = waiting.poll();
       if (next == null) {
         break;
       }
+      proposed.computeIfAbsent(next.listener, ignored -> new ArrayList<>()).add(next);
       entries.computeIfAbsent(next.caller, ignored -> new ArrayList<>()).add(next);
     }
     entriesInFlight = entries.size();
@@ -143,6 +151,9 @@ final class RenewalQueue {
       List<Renewal> renewals, LeaseRenewResponse response, @Nullable Throwable failure) {
     for (int i = 0; i < renewals.size(); i++) {
       Renewal renewal = renewals.get(i);
+      if (renewal.listener == null) {
+        continue;
+      }
       if (failure == null) {
         renewal.listener.onRenewed(renewal.id, response.ttlSeconds().get(i), response.revision());
       } else {

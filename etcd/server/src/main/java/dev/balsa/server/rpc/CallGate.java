@@ -15,7 +15,6 @@ import dev.balsa.server.rpc.Availability.State;
 import java.lang.System.Logger.Level;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -54,6 +53,7 @@ public final class CallGate implements Interceptor, AutoCloseable {
   private static final System.Logger LOG = AsyncLogger.of(CallGate.class);
 
   private final RaftNode node;
+  private final StoreAccess store;
   private final MethodTable methods;
   private final long self;
   private final boolean eventsUngated;
@@ -71,7 +71,9 @@ public final class CallGate implements Interceptor, AutoCloseable {
   private volatile boolean closed;
   private volatile boolean loaded;
 
-  public CallGate(ServedMember member, MethodTable methods, ServiceSettings.Events events) {
+  public CallGate(
+      ServedMember member, StoreAccess store, MethodTable methods, ServiceSettings.Events events) {
+    this.store = store;
     this.eventsUngated = events == ServiceSettings.Events.UNGATED;
     this.node = member.node();
     this.methods = methods;
@@ -95,7 +97,8 @@ public final class CallGate implements Interceptor, AutoCloseable {
     if (node.coreStatus().leader() == HardState.NONE) {
       later(LOAD_RETRY_MILLIS, this::awaitLoaded);
     } else {
-      read()
+      node.read(() -> true)
+          .thenApply(done -> loaded = true)
           .exceptionally(failure -> {
             later(LOAD_RETRY_MILLIS, this::awaitLoaded);
             return false;
@@ -112,10 +115,6 @@ public final class CallGate implements Interceptor, AutoCloseable {
     return availability.state() == State.AVAILABLE;
   }
 
-  private CompletableFuture<Boolean> read() {
-    return node.read(() -> true).thenApply(done -> loaded = true);
-  }
-
   /**
    * Runs {@code proceed} once the route may be served, or fails the request.
    *
@@ -129,7 +128,12 @@ public final class CallGate implements Interceptor, AutoCloseable {
     } else if (loaded) {
       proceed.run();
     } else {
-      exchange.when(read(), done -> admit(route, exchange, proceed));
+      exchange.when(
+          store.caughtUp(exchange),
+          done -> {
+            loaded = true;
+            admit(route, exchange, proceed);
+          });
     }
   }
 

@@ -13,9 +13,13 @@ import dev.balsa.server.limits.ClientAccount;
 import dev.balsa.server.memory.MemoryAccount;
 import io.netty.util.concurrent.EventExecutor;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * One client request and its completion, independent of the protocol. Any thread may complete it,
  * and only the first completion takes effect. The outcome reported for a write depends on how far
  * the write has progressed ({@link RequestLifecycle}), not on the type of error.
+ *
+ * <p>A request is charged to the memory budget only until it ends, so nothing may refer to it
+ * afterward. It waits for a future with {@link #when}, and a queue or timer that holds it must call
+ * {@link #enqueued}.
  */
 public abstract class Exchange {
   private static final System.Logger LOG = AsyncLogger.of(Exchange.class);
@@ -36,14 +44,15 @@ public abstract class Exchange {
   private final MemoryAccount memory;
   private final EventExecutor executor;
 
-  /** Removes the task that this request has queued in a {@link WorkerPool}, if there is one. */
-  volatile @Nullable Runnable queued;
+  /** The actions that remove this request from where it waits. Guarded by itself. */
+  private final List<Runnable> removals;
 
   private volatile boolean hasProgressed;
   private volatile boolean isSending;
 
   protected Exchange(ClientAccount client, MemoryAccount memory, EventExecutor executor) {
     this.lifecycle = new RequestLifecycle();
+    this.removals = new ArrayList<>(2);
     this.delegate = null;
     this.client = client;
     this.memory = memory;
@@ -53,6 +62,7 @@ public abstract class Exchange {
   /** Wraps a request and shares its lifecycle. */
   protected Exchange(Exchange delegate) {
     this.lifecycle = delegate.lifecycle;
+    this.removals = delegate.removals;
     this.delegate = delegate;
     this.client = delegate.client;
     this.memory = delegate.memory;
@@ -118,7 +128,8 @@ public abstract class Exchange {
     }
     if (hasProgressed) {
       hasProgressed = false;
-      var unused = executor.schedule(this::expire, PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
+      var timer = executor.schedule(this::expire, PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
+      enqueued(() -> timer.cancel(false));
     } else {
       respond(ApiError.timedOut());
     }
@@ -174,7 +185,30 @@ public abstract class Exchange {
    * future fails, the request fails.
    */
   public final <T> void when(CompletableFuture<T> future, Consumer<T> then) {
-    future.whenCompleteAsync((result, failure) -> resume(result, failure, then), executor());
+    whenComplete(future, (result, failure) -> resume(result, failure, then));
+  }
+
+  /**
+   * Passes the outcome of a future to an action on the event loop, unless the request has ended.
+   */
+  public final <T> void whenComplete(
+      CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> action) {
+    // A callback cannot be removed from a future, so it must reach the request only through this.
+    var pending = new AtomicReference<@Nullable BiConsumer<T, @Nullable Throwable>>();
+    Runnable remove = () -> pending.set(null);
+    pending.set((result, failure) -> {
+      dequeued(remove);
+      action.accept(result, failure);
+    });
+    enqueued(remove);
+    future.whenCompleteAsync(
+        (result, failure) -> {
+          var wanted = pending.get();
+          if (wanted != null) {
+            wanted.accept(result, failure);
+          }
+        },
+        executor);
   }
 
   /**
@@ -188,13 +222,37 @@ public abstract class Exchange {
     }
   }
 
-  /** Drops the queued task of a request that has completed, and the memory that it retains. */
-  final void dequeue() {
-    Runnable remove = queued;
-    if (remove != null) {
-      queued = null;
-      remove.run();
+  /**
+   * Records that a queue or timer refers to this request, until {@link #dequeued}.
+   *
+   * @param remove drops that reference. It runs on the event loop when the request ends, or now if
+   *     the request has completed
+   */
+  public final void enqueued(Runnable remove) {
+    synchronized (removals) {
+      if (isOpen()) {
+        removals.add(remove);
+        return;
+      }
     }
+    remove.run();
+  }
+
+  /** Forgets an action of {@link #enqueued}, so that those of a stream do not accumulate. */
+  public final void dequeued(Runnable remove) {
+    synchronized (removals) {
+      removals.remove(remove);
+    }
+  }
+
+  /** Removes a completed request from wherever it waits. Must be called on the event loop. */
+  protected final void dequeue() {
+    List<Runnable> actions;
+    synchronized (removals) {
+      actions = List.copyOf(removals);
+      removals.clear();
+    }
+    actions.forEach(Runnable::run);
   }
 
   protected ApiError errorOf(Throwable failure) {

@@ -3,17 +3,14 @@ package dev.balsa.server.rpc;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
-import dev.balsa.node.NanoClock;
 import dev.balsa.node.driver.RaftNode;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,27 +19,25 @@ import org.jspecify.annotations.Nullable;
  * often a sync and extra messages. Confined to its event loop.
  */
 final class RequestBatch {
-  /** How often readers that are no longer needed are removed from unfinished reads. */
-  static final long SWEEP_NANOS = 100_000_000;
-
-  private record Reader(BooleanSupplier isOpen, BiConsumer<StoreView, @Nullable Throwable> then) {}
+  /**
+   * The node keeps a read even if all of its readers have left, for seconds if there is no leader.
+   * Beyond this number, new readers wait and share the next read.
+   */
+  static final int READS_MAX = 256;
 
   private final RaftNode node;
   private final Store store;
   private final Executor loop;
   private final List<Bytes> commands = new ArrayList<>();
   private final List<CompletableFuture<Bytes>> results = new ArrayList<>();
-  private final NanoClock clock;
-  private final Set<List<Reader>> reading = Collections.newSetFromMap(new IdentityHashMap<>());
-  private List<Reader> readers = new ArrayList<>();
-  private long sweptNanos;
+  private Set<Reader> readers = new LinkedHashSet<>();
+  private boolean isReadDue;
+  private int reads;
 
-  RequestBatch(RaftNode node, Store store, Executor loop, NanoClock clock) {
+  RequestBatch(RaftNode node, Store store, Executor loop) {
     this.node = node;
     this.store = store;
     this.loop = loop;
-    this.clock = clock;
-    this.sweptNanos = clock.nanos();
   }
 
   /** Adds a command to the batch. See {@link RaftNode#propose}. */
@@ -72,40 +67,50 @@ final class RequestBatch {
 
   /**
    * Passes a linearizable view, or the failure, to a reader on the event loop. The shared read
-   * starts after this call.
-   *
-   * @param isOpen returns false once the reader may be dropped
+   * starts after this call. The reader is dropped if its request ends first.
    */
-  void read(BooleanSupplier isOpen, BiConsumer<StoreView, @Nullable Throwable> reader) {
-    if (readers.isEmpty()) {
+  void read(Exchange exchange, BiConsumer<StoreView, @Nullable Throwable> then) {
+    if (!isReadDue && reads < READS_MAX) {
+      isReadDue = true;
       loop.execute(this::readAll);
     }
-    readers.add(new Reader(isOpen, reader));
+    Reader reader = new Reader(exchange, then);
+    readers.add(reader);
+    exchange.enqueued(reader.remove);
   }
 
   private void readAll() {
-    sweep();
-    List<Reader> waiting = readers;
-    readers = new ArrayList<>();
-    reading.add(waiting);
+    isReadDue = false;
+    if (readers.isEmpty()) {
+      return;
+    }
+    Set<Reader> waiting = readers;
+    readers = new LinkedHashSet<>();
+    reads++;
     node.read(store::view)
         .whenCompleteAsync(
             (view, failure) -> {
-              reading.remove(waiting);
-              waiting.forEach(reader -> reader.then.accept(view, failure));
+              if (reads-- == READS_MAX) {
+                readAll();
+              }
+              // One reader may end the request of another.
+              for (Reader reader : List.copyOf(waiting)) {
+                reader.exchange.dequeued(reader.remove);
+                reader.then.accept(view, failure);
+              }
             },
             loop);
   }
 
-  /**
-   * A read takes seconds to fail without a leader. A canceled call is no longer charged for its
-   * request, so its reader must not keep the request in memory for that long.
-   */
-  private void sweep() {
-    long nowNanos = clock.nanos();
-    if (nowNanos - sweptNanos >= SWEEP_NANOS) {
-      sweptNanos = nowNanos;
-      reading.forEach(waiting -> waiting.removeIf(reader -> !reader.isOpen.getAsBoolean()));
+  private final class Reader {
+    final Exchange exchange;
+    final BiConsumer<StoreView, @Nullable Throwable> then;
+    final Set<Reader> batch = readers;
+    final Runnable remove = () -> batch.remove(this);
+
+    Reader(Exchange exchange, BiConsumer<StoreView, @Nullable Throwable> then) {
+      this.exchange = exchange;
+      this.then = then;
     }
   }
 }

@@ -82,7 +82,7 @@ public final class RpcMethod {
   }
 
   /** Returns the number of calls that have not ended. A concurrent call may count too. */
-  long openCalls() {
+  public long openCalls() {
     long ended = IntStream.range(0, CODES).mapToLong(handled::get).sum();
     return started.sum() - ended;
   }

@@ -185,8 +185,9 @@ public final class StoreAccess {
     if (!first && !call.isOpen()) {
       return CompletableFuture.failedFuture(new CancellationException());
     }
-    CompletableFuture<Bytes> result =
-        submit(call.executor(), command, () -> call.isOpen() && !call.isBalsaClient());
+    // The proposal may outlive the call, and must not refer to it.
+    BooleanSupplier wanted = call.isBalsaClient() ? () -> false : call.lifecycle::isOpen;
+    CompletableFuture<Bytes> result = submit(call.executor(), command, wanted);
     call.when(first ? result : result.exceptionally(StoreAccess::failedMidway), then);
     return result;
   }
@@ -324,13 +325,31 @@ public final class StoreAccess {
 
   private void read(Call call, Consumer<StoreView> then) {
     call.onLoop(() ->
-        batch(call.executor())
-            .read(call::isOpen, (view, failure) -> call.resume(view, failure, then)));
+        batch(call.executor()).read(call, (view, failure) -> call.resume(view, failure, then)));
+  }
+
+  /**
+   * Returns a future that completes on the event loop once this member has every previously
+   * acknowledged write, or never if the request ends first. Must be called on that loop.
+   */
+  public CompletableFuture<?> caughtUp(Exchange exchange) {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    batch(exchange.executor())
+        .read(
+            exchange,
+            (view, failure) -> {
+              if (failure == null) {
+                done.complete(true);
+              } else {
+                done.completeExceptionally(failure);
+              }
+            });
+    return done;
   }
 
   private RequestBatch batch(Executor loop) {
     return batches.computeIfAbsent(
-        loop, key -> new RequestBatch(member.node(), member.store(), key, System::nanoTime));
+        loop, key -> new RequestBatch(member.node(), member.store(), key));
   }
 
   /**

@@ -35,6 +35,14 @@ public final class WorkerPool implements AutoCloseable {
 
   private record Task(Exchange exchange, Runnable step, long queuedNanos) {}
 
+  /** A record, so that the removals of the same entry are equal. */
+  private record Removal(WorkerPool pool, FairQueue<Task>.Entry entry) implements Runnable {
+    @Override
+    public void run() {
+      pool.remove(entry);
+    }
+  }
+
   final Executor executor;
   private final Runnable close;
   private final int threads;
@@ -151,10 +159,7 @@ public final class WorkerPool implements AutoCloseable {
     synchronized (this) {
       Task task = new Task(exchange, step, nowNanos());
       FairQueue<Task>.Entry entry = queue.add(exchange.client(), flow, task, task.queuedNanos);
-      exchange.queued = () -> remove(entry);
-      if (!exchange.isOpen()) {
-        queue.remove(entry);
-      }
+      exchange.enqueued(new Removal(this, entry));
     }
     dispatch();
   }
@@ -194,7 +199,7 @@ public final class WorkerPool implements AutoCloseable {
     FairQueue<Task>.Entry next = running < threads ? queue.start(nowNanos()) : null;
     if (next != null) {
       running++;
-      next.task.exchange.queued = null;
+      next.task.exchange.dequeued(new Removal(this, next));
     }
     return next;
   }

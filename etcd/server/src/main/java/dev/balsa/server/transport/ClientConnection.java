@@ -7,6 +7,7 @@ import dev.balsa.server.memory.MemoryAccount;
 import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.memory.Reservation;
 import dev.balsa.server.memory.Use;
+import dev.balsa.server.rpc.Exchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
@@ -15,9 +16,13 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The handler next to a client's socket. It charges the connection and its buffers to the memory
@@ -49,6 +54,7 @@ final class ClientConnection extends ChannelDuplexHandler {
   private final ClientLimits clientLimits;
   private final int fixedBytes;
   private final Queue<ByteBuf> deferred = new ArrayDeque<>(2);
+  private final Set<Turn> turns = new LinkedHashSet<>(2);
   private Charges charges;
 
   private long deferredBytes;
@@ -192,9 +198,56 @@ final class ClientConnection extends ChannelDuplexHandler {
     updateReading();
   }
 
-  /** Runs a task in a later turn of this client's address. */
+  /**
+   * Runs a task in a later turn of this client's address. A closed connection is not charged and
+   * must not wait, so its tasks run without a turn, and may only release what they hold.
+   */
   void later(Runnable task) {
-    scheduler.enqueue(address, task);
+    if (channel.isActive()) {
+      new Turn(null, task).enqueue();
+    } else {
+      execute(task);
+    }
+  }
+
+  /** Runs a step of a request in a later turn, unless the request ends first. */
+  void later(Exchange exchange, Runnable step) {
+    Turn turn = new Turn(exchange, step);
+    turn.enqueue();
+    exchange.enqueued(turn.remove);
+  }
+
+  /** A task that waits in the scheduler. */
+  private final class Turn implements Runnable {
+    private final @Nullable Exchange exchange;
+    private final Runnable task;
+    private final Runnable remove = this::remove;
+
+    Turn(@Nullable Exchange exchange, Runnable task) {
+      this.exchange = exchange;
+      this.task = task;
+    }
+
+    void enqueue() {
+      turns.add(this);
+      scheduler.enqueue(address, this);
+    }
+
+    void remove() {
+      turns.remove(this);
+      scheduler.remove(address, this);
+    }
+
+    @Override
+    public void run() {
+      remove();
+      if (exchange == null) {
+        task.run();
+      } else {
+        exchange.dequeued(remove);
+        exchange.run(task);
+      }
+    }
   }
 
   /** Runs a task on the event loop, unless the server has stopped. Thread-safe. */
@@ -246,6 +299,7 @@ final class ClientConnection extends ChannelDuplexHandler {
     deferred.forEach(ByteBuf::release);
     deferred.clear();
     ctx.fireChannelInactive();
+    List.copyOf(turns).forEach(Turn::run);
   }
 
   /** Intercepts reads, because Netty's decoders request them even if auto-read is off. */

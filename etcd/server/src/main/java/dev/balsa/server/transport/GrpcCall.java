@@ -433,7 +433,8 @@ final class GrpcCall extends Call {
     if (!closed) {
       closed = true;
       code = status;
-      stream.finish();
+      dequeue();
+      stream.responded();
       connection.write(stream.http2, trailers, true);
     }
   }

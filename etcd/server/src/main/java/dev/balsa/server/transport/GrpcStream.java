@@ -156,6 +156,18 @@ final class GrpcStream {
     dropUnread();
   }
 
+  /**
+   * Discards all further data, because the call has its status. A call with a single request refers
+   * to it until the stream closes, which the client can delay by not reading.
+   */
+  void responded() {
+    if (call == null) {
+      responding();
+    } else {
+      finish();
+    }
+  }
+
   /** Discards all further data, and releases the memory of the last message. */
   void finish() {
     discardRequests();
@@ -258,7 +270,7 @@ final class GrpcStream {
     if (compressed) {
       // One read can contain many messages that each expand to megabytes.
       waitFor(Wait.MEMORY);
-      connection.client.later(this::decompress);
+      connection.client.later(receiver, this::decompress);
       return false;
     }
     waitFor(Wait.NOTHING);

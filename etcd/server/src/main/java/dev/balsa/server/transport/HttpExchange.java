@@ -107,8 +107,10 @@ public final class HttpExchange extends Exchange {
     }
   }
 
-  private void abandon() {
+  /** Ends the request, because its client is gone. Idempotent. */
+  void abandon() {
     lifecycle.abort();
+    dequeue();
     endListener.accept(ApiError.CANCELLED);
   }
 
@@ -125,7 +127,7 @@ public final class HttpExchange extends Exchange {
 
   /** Runs a task in a later turn of the client. Must be called on the event loop. */
   void later(Runnable task) {
-    Objects.requireNonNull(connection).later(task);
+    Objects.requireNonNull(connection).later(this, task);
   }
 
   /** Runs a step once the request has the given memory. Must be called on the event loop. */
@@ -301,6 +303,7 @@ public final class HttpExchange extends Exchange {
     context
         .writeAndFlush(last)
         .addListener(done -> {
+          dequeue();
           endListener.accept(code);
           if (done.isSuccess() && !endsByClosing()) {
             onSent.run();

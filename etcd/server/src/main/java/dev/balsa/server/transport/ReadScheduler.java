@@ -2,11 +2,11 @@ package dev.balsa.server.transport;
 
 import io.netty.util.concurrent.EventExecutor;
 import java.net.InetAddress;
-import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Queue;
 import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ final class ReadScheduler {
 
   private final EventExecutor loop;
   private final LongSupplier nanoClock;
-  private final SequencedMap<InetAddress, Queue<Runnable>> queues = new LinkedHashMap<>();
+  private final SequencedMap<InetAddress, SequencedSet<Runnable>> queues = new LinkedHashMap<>();
   private long spentNanos;
   private boolean scheduled;
 
@@ -54,10 +54,19 @@ final class ReadScheduler {
     return true;
   }
 
-  /** Runs a task in a later turn of the address. The tasks of one address run in order. */
+  /**
+   * Runs a task in a later turn of the address. The tasks of one address run in order, and must be
+   * distinct.
+   */
   void enqueue(InetAddress address, Runnable task) {
-    queues.computeIfAbsent(address, first -> new ArrayDeque<>()).add(task);
+    queues.computeIfAbsent(address, first -> new LinkedHashSet<>()).add(task);
     schedule();
+  }
+
+  /** Removes a task, unless it has started. */
+  void remove(InetAddress address, Runnable task) {
+    queues.computeIfPresent(
+        address, (same, tasks) -> tasks.remove(task) && tasks.isEmpty() ? null : tasks);
   }
 
   private void schedule() {
@@ -72,8 +81,8 @@ final class ReadScheduler {
     spentNanos = 0;
     try {
       while (spentNanos < SLICE_NANOS && !queues.isEmpty()) {
-        Map.Entry<InetAddress, Queue<Runnable>> next = queues.pollFirstEntry();
-        Runnable task = next.getValue().remove();
+        Map.Entry<InetAddress, SequencedSet<Runnable>> next = queues.pollFirstEntry();
+        Runnable task = next.getValue().removeFirst();
         if (!next.getValue().isEmpty()) {
           queues.put(next.getKey(), next.getValue());
         }

@@ -72,6 +72,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
   private ClientAccount client;
   private boolean rateLimited;
   private @Nullable HttpRequest head;
+  private @Nullable HttpExchange current;
   private @Nullable RequestTarget target;
   private @Nullable ScheduledFuture<?> deadline;
 
@@ -103,6 +104,9 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
     body.release();
     dropWaiting();
     state = State.CLOSED;
+    if (current != null) {
+      current.abandon();
+    }
     ctx.fireChannelInactive();
   }
 
@@ -269,6 +273,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
             head().protocolVersion(),
             keepAlive,
             () -> next(ctx, keepAlive));
+    current = exchange;
     state = State.RESPOND;
     connection.admitted.markBusy();
     arm(ctx, settings.timeouts().responseTimeoutMillis(), exchange::expire);
@@ -356,6 +361,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
       return;
     }
     connection.admitted.markIdle();
+    current = null;
     head = null;
     target = null;
     body.release();

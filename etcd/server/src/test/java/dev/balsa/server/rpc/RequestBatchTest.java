@@ -21,9 +21,7 @@ class RequestBatchTest {
   private final AutoSteppedCluster cluster = new AutoSteppedCluster(16 << 10, 1);
   private final SteppedMember member = cluster.start(1, AutoSteppedCluster.Kind.HIGH_PRIORITY);
   private final Queue<Runnable> loop = new ArrayDeque<>();
-  private long nowNanos;
-  private final RequestBatch batch =
-      new RequestBatch(member.node(), member.store(), loop::add, () -> nowNanos);
+  private final RequestBatch batch = new RequestBatch(member.node(), member.store(), loop::add);
 
   @BeforeEach
   void pauseTheLeader() {
@@ -34,11 +32,11 @@ class RequestBatchTest {
   @Test
   void onlyReadersInSameBatchShareRead() {
     List<String> completed = new ArrayList<>();
-    batch.read(() -> true, (view, failure) -> completed.add("first"));
-    batch.read(() -> true, (view, failure) -> completed.add("second"));
+    batch.read(new TestExchange(), (view, failure) -> completed.add("first"));
+    batch.read(new TestExchange(), (view, failure) -> completed.add("second"));
     endRound();
     assertThat(member.requests()).isEqualTo(1);
-    batch.read(() -> true, (view, failure) -> completed.add("late"));
+    batch.read(new TestExchange(), (view, failure) -> completed.add("late"));
     member.heal();
     member.inject(Fault.PAUSED);
     endRound();
@@ -51,15 +49,32 @@ class RequestBatchTest {
   @Test
   void dropsCanceledReadersOfStalledRead() {
     List<String> served = new ArrayList<>();
-    batch.read(() -> false, (view, failure) -> served.add("canceled"));
-    batch.read(() -> true, (view, failure) -> served.add("open"));
+    Exchange canceled = new TestExchange();
+    batch.read(canceled, (view, failure) -> served.add("canceled"));
+    batch.read(new TestExchange(), (view, failure) -> served.add("open"));
     endRound();
-    nowNanos += RequestBatch.SWEEP_NANOS;
-    batch.read(() -> true, (view, failure) -> served.add("later"));
+    canceled.expire();
+    batch.read(new TestExchange(), (view, failure) -> served.add("later"));
     endRound();
     member.heal();
     endRound();
     assertThat(served).containsExactly("open", "later");
+  }
+
+  @Test
+  void readersShareOneLaterReadWhileTooManyAreStalled() {
+    List<Integer> served = new ArrayList<>();
+    for (int i = 0; i < 2 * RequestBatch.READS_MAX; i++) {
+      int number = i;
+      batch.read(new TestExchange(), (view, failure) -> served.add(number));
+      endRound();
+    }
+    assertThat(member.requests()).isEqualTo(RequestBatch.READS_MAX);
+
+    member.heal();
+    endRound();
+
+    assertThat(served).hasSize(2 * RequestBatch.READS_MAX).isSorted();
   }
 
   @Test

@@ -7,13 +7,16 @@ import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.limits.Connections;
 import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.memory.Use;
+import dev.balsa.server.rpc.TestExchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class ClientConnectionTest {
@@ -53,6 +56,34 @@ class ClientConnectionTest {
 
   private static ByteBuf bytes(int count) {
     return Unpooled.wrappedBuffer(new byte[count]);
+  }
+
+  @Test
+  void endedRequestDoesNotWaitForItsTurn() {
+    WeakReference<TestExchange> request = queueAndExpire();
+
+    System.gc();
+
+    assertThat(request.get()).isNull();
+  }
+
+  private WeakReference<TestExchange> queueAndExpire() {
+    var exchange = new TestExchange();
+    connection.later(exchange, exchange::applied);
+    exchange.expire();
+    return new WeakReference<>(exchange);
+  }
+
+  @Test
+  void closedConnectionDoesNotWaitForItsTurn() {
+    AtomicInteger runs = new AtomicInteger();
+    connection.later(runs::incrementAndGet);
+
+    socket.pipeline().fireChannelInactive();
+    assertThat(runs).hasValue(1);
+
+    socket.runPendingTasks();
+    assertThat(runs).hasValue(1);
   }
 
   @Test

@@ -66,10 +66,14 @@ final class RawHttp2 implements AutoCloseable {
   }
 
   static byte[] headers(String method, String authority) {
+    return headersOfPath("/etcdserverpb." + method, authority);
+  }
+
+  static byte[] headersOfPath(String path, String authority) {
     String block =
         header(":method", "POST")
             + header(":scheme", "http")
-            + header(":path", "/etcdserverpb." + method)
+            + header(":path", path)
             + header(":authority", authority)
             + header("content-type", "application/grpc")
             + header("te", "trailers");
