@@ -75,6 +75,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
   private ClientAccount client;
   private boolean rateLimited;
   private @Nullable HttpRequest head;
+  private @Nullable HttpExchange current;
   private @Nullable RequestTarget target;
   private @Nullable ScheduledFuture<?> deadline;
 
@@ -106,6 +107,9 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
     body.release();
     dropWaiting();
     state = State.CLOSED;
+    if (current != null) {
+      current.abandon();
+    }
     ctx.fireChannelInactive();
   }
 
@@ -279,6 +283,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
             head().protocolVersion(),
             keepAlive,
             () -> next(ctx, keepAlive));
+    current = exchange;
     state = State.RESPOND;
     connection.admitted.markBusy();
     arm(ctx, settings.timeouts().responseTimeoutMillis(), exchange::expire);
@@ -373,6 +378,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
       return;
     }
     markIdle();
+    current = null;
     head = null;
     target = null;
     body.release();
