@@ -440,7 +440,8 @@ final class GrpcCall extends Call {
     if (!closed) {
       closed = true;
       code = status;
-      stream.finish();
+      dequeue();
+      stream.responded();
       connection.write(stream.http2, trailers, true);
     }
   }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A client therefore waits instead of being rejected, and a message that has memory can always be
  * completed. Data is copied as it arrives, so that a small frame does not retain a large buffer.
  */
-final class GrpcStream {
+final class GrpcStream implements StreamListener {
   /** The memory of an open call, excluding its headers. */
   static final int CALL_BYTES = 4 << 10;
 
@@ -115,7 +115,8 @@ final class GrpcStream {
     memory.awaitClient(true);
   }
 
-  void onData(ByteBuf data) {
+  @Override
+  public void onData(ByteBuf data) {
     if (call != null) {
       call.arrived(data.readableBytes());
     }
@@ -130,12 +131,14 @@ final class GrpcStream {
     }
   }
 
-  void onEnd() {
+  @Override
+  public void onEnd() {
     ended = true;
     readUnread();
   }
 
-  void onClosed() {
+  @Override
+  public void onClosed() {
     finish();
     if (owner != null) {
       owner.release();
@@ -154,6 +157,18 @@ final class GrpcStream {
     message = null;
     waitFor(Wait.NOTHING);
     dropUnread();
+  }
+
+  /**
+   * Discards all further data, because the call has its status. A call with a single request refers
+   * to it until the stream closes, which the client can delay by not reading.
+   */
+  void responded() {
+    if (call == null) {
+      responding();
+    } else {
+      finish();
+    }
   }
 
   /** Discards all further data, and releases the memory of the last message. */
@@ -258,7 +273,7 @@ final class GrpcStream {
     if (compressed) {
       // One read can contain many messages that each expand to megabytes.
       waitFor(Wait.MEMORY);
-      connection.client.later(this::decompress);
+      connection.client.later(receiver, this::decompress);
       return false;
     }
     waitFor(Wait.NOTHING);

@@ -36,7 +36,7 @@ import java.util.Objects;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One HTTP/1.1 request and its response, which may be chunked or a {@link WebSocket}. */
+/** One HTTP request and its response, which may be chunked or a {@link WebSocket}. */
 public final class HttpExchange extends Exchange {
   /**
    * An HTTP request.
@@ -107,8 +107,10 @@ public final class HttpExchange extends Exchange {
     }
   }
 
-  private void abandon() {
+  /** Ends the request, because its client is gone. Idempotent. */
+  void abandon() {
     lifecycle.abort();
+    dequeue();
     endListener.accept(ApiError.CANCELLED);
   }
 
@@ -125,7 +127,7 @@ public final class HttpExchange extends Exchange {
 
   /** Runs a task in a later turn of the client. Must be called on the event loop. */
   void later(Runnable task) {
-    Objects.requireNonNull(connection).later(task);
+    Objects.requireNonNull(connection).later(this, task);
   }
 
   /** Runs a step once the request has the given memory. Must be called on the event loop. */
@@ -301,6 +303,7 @@ public final class HttpExchange extends Exchange {
     context
         .writeAndFlush(last)
         .addListener(done -> {
+          dequeue();
           endListener.accept(code);
           if (done.isSuccess() && !endsByClosing()) {
             onSent.run();
@@ -316,7 +319,7 @@ public final class HttpExchange extends Exchange {
   }
 
   Origin origin() {
-    return ClientName.origin(context.channel());
+    return ClientName.origin(Objects.requireNonNull(connection).channel);
   }
 
   void markAuthenticated() {
@@ -324,7 +327,7 @@ public final class HttpExchange extends Exchange {
   }
 
   boolean isLocal() {
-    return ClientName.isLocal(context.channel());
+    return ClientName.isLocal(Objects.requireNonNull(connection).channel);
   }
 
   private FullHttpResponse response(Reply reply) {
@@ -346,7 +349,7 @@ public final class HttpExchange extends Exchange {
     return response;
   }
 
-  /** Closes the connection and discards any unsent data. */
+  /** Closes the connection, or resets the HTTP/2 stream, and discards any unsent data. */
   public void closeConnection() {
     context.channel().close();
   }

@@ -29,7 +29,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Reads complete HTTP requests from a connection, one at a time. */
+/** Reads complete HTTP requests from a connection, one at a time, or from an {@link HttpStream}. */
 final class RequestReader extends ChannelInboundHandlerAdapter {
   /*
    * Auto-read is off, and the next request is read only after the last response was sent. So
@@ -63,7 +63,10 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
   private final ClientLimits clientLimits;
   private final AllowedHosts hosts;
   private final ClientConnection connection;
-  private final UnparsedInput unparsed;
+
+  /** Null for an HTTP/2 stream, which charges its own input and shares the connection. */
+  private final @Nullable UnparsedInput unparsed;
+
   private final RequestBody body;
 
   private final Deque<Object> waiting = new ArrayDeque<>();
@@ -72,6 +75,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
   private ClientAccount client;
   private boolean rateLimited;
   private @Nullable HttpRequest head;
+  private @Nullable HttpExchange current;
   private @Nullable RequestTarget target;
   private @Nullable ScheduledFuture<?> deadline;
 
@@ -81,7 +85,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
       ClientLimits clientLimits,
       AllowedHosts hosts,
       ClientConnection connection,
-      UnparsedInput unparsed) {
+      @Nullable UnparsedInput unparsed) {
     this.settings = settings;
     this.routes = routes;
     this.clientLimits = clientLimits;
@@ -103,6 +107,9 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
     body.release();
     dropWaiting();
     state = State.CLOSED;
+    if (current != null) {
+      current.abandon();
+    }
     ctx.fireChannelInactive();
   }
 
@@ -114,7 +121,9 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
       ctx.close();
       return;
     }
-    unparsed.parsed(object);
+    if (unparsed != null) {
+      unparsed.parsed(object);
+    }
     waiting.add(object);
     takeWaiting(ctx);
   }
@@ -125,7 +134,15 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
   }
 
   private void readMore(ChannelHandlerContext ctx) {
-    long inputBytes = unparsed.memoryBytes(waiting.size());
+    if (unparsed != null) {
+      chargeInput(ctx, unparsed.memoryBytes(waiting.size()));
+    }
+    if (isReading() && waiting.isEmpty()) {
+      ctx.read();
+    }
+  }
+
+  private void chargeInput(ChannelHandlerContext ctx, long inputBytes) {
     if (state == State.WAIT) {
       // Only the server delays a request that waits for memory, so it must not count as stalled.
       connection.unparsed(0);
@@ -139,9 +156,6 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
       // Pipelined requests can take megabytes, and their connection never appears stalled.
       connection.abort();
     }
-    if (isReading() && waiting.isEmpty()) {
-      ctx.read();
-    }
   }
 
   private boolean isReading() {
@@ -154,7 +168,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
       return;
     }
     taking = true;
-    while (isReading() && !waiting.isEmpty()) {
+    while (isReading() && !waiting.isEmpty() && ctx.channel().isActive()) {
       if (state == State.BODY
           && waiting.peek() instanceof HttpContent next
           && !body.reserve(head(), next, () -> resume(ctx, State.BODY))) {
@@ -212,7 +226,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
     boolean limited = routes.isLimited(target.path()) || target.redirect() != null;
     head = request;
     state = State.BODY;
-    connection.admitted.markIdle();
+    markIdle();
     arm(ctx, settings.timeouts().requestTimeoutMillis(), () -> onReadTimeout(ctx));
     client = limited ? clientLimits.of(connection.clientName()) : clientLimits.exempt();
     ApiError rejected = clientLimits.checkRate(client);
@@ -269,6 +283,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
             head().protocolVersion(),
             keepAlive,
             () -> next(ctx, keepAlive));
+    current = exchange;
     state = State.RESPOND;
     connection.admitted.markBusy();
     arm(ctx, settings.timeouts().responseTimeoutMillis(), exchange::expire);
@@ -278,6 +293,9 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
       headers.remove(HttpHeaderNames.UPGRADE);
     }
     exchange.dispatched(headers, deadline, connection, body.memory);
+    if (unparsed == null) {
+      exchange.cancelOnDisconnect();
+    }
     String origin = headers.get(HttpHeaderNames.ORIGIN);
     if (origin != null && !exchange.admitOrigin(origin, settings.services())) {
       exchange.respond(
@@ -336,7 +354,11 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
   }
 
   private void next(ChannelHandlerContext ctx, boolean keepAlive) {
-    if (!keepAlive) {
+    if (unparsed == null) {
+      // A stream closes by itself once its response has been sent.
+      state = State.CLOSED;
+      disarm();
+    } else if (!keepAlive) {
       state = State.CLOSED;
       ctx.close();
     } else if (rateLimited && settings.rates().rejectedPauseMillis() > 0) {
@@ -355,12 +377,19 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
     if (state == State.CLOSED) {
       return;
     }
-    connection.admitted.markIdle();
+    markIdle();
+    current = null;
     head = null;
     target = null;
     body.release();
     arm(ctx, settings.timeouts().idleTimeoutMillis(), ctx::close);
     resume(ctx, State.IDLE);
+  }
+
+  private void markIdle() {
+    if (unparsed != null) {
+      connection.admitted.markIdle();
+    }
   }
 
   private void arm(ChannelHandlerContext ctx, int millis, Runnable expired) {
