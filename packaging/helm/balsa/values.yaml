@@ -41,14 +41,14 @@ persistence:
   # The default is the cluster's default class. Every write waits for the disk, so choose SSDs.
   storageClass: ""
 
-# The heap is 75% of the memory limit, and at most 1 GiB. The JVM and the page cache use the rest. There is no CPU limit,
-# because a throttled leader misses heartbeats.
+# The heap is half of the memory limit, and at most 1 GiB. The JVM and the page cache use the rest. There is no CPU limit,
+# because a throttled leader misses heartbeats. A member needs at least 512Mi.
 resources:
   requests:
     cpu: 500m
-    memory: 1536Mi
+    memory: 2Gi
   limits:
-    memory: 1536Mi
+    memory: 2Gi
 
 # hard: each member needs a different node. soft: members may share a node, as in a test cluster.
 podAntiAffinity: hard

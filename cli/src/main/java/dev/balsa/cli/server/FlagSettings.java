@@ -1,6 +1,7 @@
 package dev.balsa.cli.server;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.OperatingSystemMXBean;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Settings;
 import dev.balsa.internal.member.MemberAssembly;
@@ -40,6 +41,8 @@ public final class FlagSettings {
         flags.integer(Flag.HEARTBEAT_INTERVAL, 1, election / HEARTBEATS_PER_ELECTION_MIN);
     int priority = flags.integer(Flag.LEADER_PRIORITY, 1, Settings.PRIORITY_MAX);
     HeapPlan.check(configuredHeapBytes());
+    plan(flags, configuredHeapBytes())
+        .checkProcessFits(machineBytes(), Runtime.getRuntime().availableProcessors());
     // A member must accept the entries of a peer whose heap allows larger requests.
     MemberSettings base = MemberSettings.DEFAULT.withCommandBytes(entryBytes(flags));
     StoreLimits store = base.store().withCommandBytesMax(requestBytes(flags));
@@ -90,10 +93,20 @@ public final class FlagSettings {
         flags.number(Flag.QUOTA_MEMORY_BYTES) == 0
             ? 0
             : flags.number(Flag.QUOTA_MEMORY_BYTES, 1 << 10, 1L << 40);
-    HeapPlan plan = HeapPlan.fit(heapBytes, entryBytes(flags));
+    HeapPlan plan = plan(flags, heapBytes);
     long bytes = asked > 0 ? asked : plan.memoryQuotaBytes();
     plan.checkStoreFits(storeMemory(flags, heapBytes), bytes);
     return bytes;
+  }
+
+  private static HeapPlan plan(Flags flags, long heapBytes) {
+    long clientBytes = memoryBytes(flags, heapBytes) + sessions(flags, heapBytes).bytesMax();
+    return HeapPlan.fit(heapBytes, entryBytes(flags), clientBytes);
+  }
+
+  /** Returns the memory limit of the container or, without one, the memory of the machine. */
+  private static long machineBytes() {
+    return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
   }
 
   private static long scannedKeys(Flags flags) {
@@ -168,7 +181,7 @@ public final class FlagSettings {
   private static int requestBytes(Flags flags) {
     int asked = entryBytes(flags);
     long heapBytes = configuredHeapBytes();
-    int fitting = HeapPlan.fit(heapBytes, asked).requestBytes();
+    int fitting = plan(flags, heapBytes).requestBytes();
     return fitting < asked ? lower(flags, Flag.MAX_REQUEST_BYTES, fitting, heapBytes) : asked;
   }
 
@@ -198,7 +211,7 @@ public final class FlagSettings {
 
   static ServerSettings server(Flags flags) {
     return ServerSettings.DEFAULT
-        .withMemoryBytes(memoryBytes(flags))
+        .withMemoryBytes(memoryBytes(flags, Runtime.getRuntime().maxMemory()))
         .withConnectionsMax(flags.integer(Flag.MAX_CONNECTIONS, 0, 1_000_000))
         .withRates(rates(flags))
         .withCapacityFor(requestBytes(flags), requestMillis(flags))
@@ -206,9 +219,9 @@ public final class FlagSettings {
         .withGrpc(grpc(flags));
   }
 
-  private static long memoryBytes(Flags flags) {
-    long bytes = flags.number(Flag.MEMORY_BUDGET_BYTES, 0, Runtime.getRuntime().maxMemory());
-    return bytes == 0 ? ServerSettings.DEFAULT.memoryBytes() : bytes;
+  private static long memoryBytes(Flags flags, long heapBytes) {
+    long bytes = flags.number(Flag.MEMORY_BUDGET_BYTES, 0, heapBytes);
+    return bytes == 0 ? ServerSettings.forHeap(heapBytes).memoryBytes() : bytes;
   }
 
   private static RateLimits rates(Flags flags) {
@@ -258,7 +271,7 @@ public final class FlagSettings {
         flags.isOn(Flag.ENABLE_EVENTS)
             ? ServiceSettings.Events.ENABLED
             : ServiceSettings.Events.DISABLED,
-        sessions(flags),
+        sessions(flags, Runtime.getRuntime().maxMemory()),
         writeWindowBytes(flags),
         flags.integer(Flag.WORKER_THREADS, 2, 64),
         slowRequestThreshold(flags));
@@ -277,10 +290,13 @@ public final class FlagSettings {
     return bytes == 0 ? ServerSettings.DEFAULT.services().writeWindowBytes() : bytes;
   }
 
-  private static SessionLimits sessions(Flags flags) {
+  private static SessionLimits sessions(Flags flags, long heapBytes) {
     long bytes = flags.number(Flag.MAX_SESSION_BYTES, 0, 16L << 30);
     return SessionLimits.DEFAULT
         .withSessionsMax(flags.integer(Flag.MAX_SESSIONS, 1, 100_000))
-        .withBytesMax(bytes == 0 ? ServerSettings.DEFAULT.services().sessions().bytesMax() : bytes);
+        .withBytesMax(
+            bytes == 0
+                ? ServerSettings.forHeap(heapBytes).services().sessions().bytesMax()
+                : bytes);
   }
 }

@@ -3,7 +3,6 @@ package dev.balsa.cli.server;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.kv.StoreLimits;
-import dev.balsa.server.config.ServerSettings;
 
 /**
  * Divides the heap of a server, so that it suffices when every consumer is at its limit at the same
@@ -11,8 +10,9 @@ import dev.balsa.server.config.ServerSettings;
  *
  * @param heapBytes the maximum heap size
  * @param requestBytes the maximum size of a request
+ * @param clientBytes the clients' memory budget plus the limit on session results
  */
-record HeapPlan(long heapBytes, int requestBytes) {
+record HeapPlan(long heapBytes, int requestBytes, long clientBytes) {
   /** The smallest heap with which a server starts. */
   static final long HEAP_BYTES_MIN = 128 << 20;
 
@@ -22,16 +22,22 @@ record HeapPlan(long heapBytes, int requestBytes) {
   /** The heap that an idle server needs, including the collector's partly filled pages. */
   private static final long BASE_BYTES = 16 << 20;
 
-  /** The clients' memory budget is the heap size divided by this value. */
-  private static final int CLIENT_HEAP_DIVISOR = 4;
+  /** The memory outside the heap for code, classes, threads and the used part of the AOT cache. */
+  private static final long NATIVE_BYTES = 160 << 20;
+
+  /** Each processor adds threads of the collector, the compilers and Netty, with their buffers. */
+  private static final long PROCESSOR_BYTES = 512 << 10;
+
+  /** The collector's tables grow with the heap. */
+  private static final int NATIVE_HEAP_DIVISOR = 32;
 
   private static final long MIB = 1 << 20;
 
   /** Returns the plan in which the request size is lowered until it leaves room for a store. */
-  static HeapPlan fit(long heapBytes, int requestBytes) {
-    HeapPlan plan = new HeapPlan(heapBytes, requestBytes);
-    return requestBytes > 2 * MIB && plan.memoryQuotaBytes() < MEMORY_QUOTA_BYTES_MIN
-        ? fit(heapBytes, Integer.highestOneBit(requestBytes - 1))
+  static HeapPlan fit(long heapBytes, int requestBytes, long clientBytes) {
+    HeapPlan plan = new HeapPlan(heapBytes, requestBytes, clientBytes);
+    return requestBytes > 2 * MIB && plan.memoryQuotaBytesMax() < MEMORY_QUOTA_BYTES_MIN
+        ? fit(heapBytes, Integer.highestOneBit(requestBytes - 1), clientBytes)
         : plan;
   }
 
@@ -39,7 +45,11 @@ record HeapPlan(long heapBytes, int requestBytes) {
   long memoryQuotaBytes() {
     return Math.min(
         Math.min(StoreLimits.DEFAULT.memoryQuotaBytes(), heapBytes / 4),
-        StoreMemory.ofServer(heapBytes).memoryQuotaBytesMax(storeBytes()) / MIB * MIB);
+        Math.max(MEMORY_QUOTA_BYTES_MIN, memoryQuotaBytesMax()));
+  }
+
+  private long memoryQuotaBytesMax() {
+    return StoreMemory.ofServer(heapBytes).memoryQuotaBytesMax(storeBytes()) / MIB * MIB;
   }
 
   /**
@@ -52,29 +62,53 @@ record HeapPlan(long heapBytes, int requestBytes) {
     if (needed > storeBytes()) {
       throw new IllegalArgumentException(
           ("%s, %s and %s need up to %,d MiB, but a heap of %,d MiB leaves %,d MiB for the store;"
-                  + " lower them, or set a larger -Xmx in BALSA_JAVA_OPTS")
+                  + " lower them, %s or %s, or set a larger -Xmx in BALSA_JAVA_OPTS")
               .formatted(
                   Flag.STORE_MEMORY_BYTES,
                   Flag.STORE_CACHE_BYTES,
                   Flag.QUOTA_MEMORY_BYTES,
                   Math.ceilDiv(needed, MIB),
                   heapBytes >> 20,
-                  storeBytes() >> 20));
+                  Math.max(0, storeBytes() >> 20),
+                  Flag.MEMORY_BUDGET_BYTES,
+                  Flag.MAX_SESSION_BYTES));
+    }
+  }
+
+  /**
+   * Checks that the process fits in its machine or container. The clients' memory counts twice,
+   * because it can be in direct buffers while garbage fills its share of the heap.
+   *
+   * @throws IllegalArgumentException if it does not
+   */
+  void checkProcessFits(long memoryBytes, int processors) {
+    long nativeBytes =
+        NATIVE_BYTES + processors * PROCESSOR_BYTES + heapBytes / NATIVE_HEAP_DIVISOR;
+    long needed = heapBytes + clientBytes + nativeBytes;
+    if (needed > memoryBytes) {
+      throw new IllegalArgumentException(
+          ("a server with a heap of %,d MiB needs %,d MiB of memory, but this machine or container"
+                  + " has %,d MiB; add memory, or set a smaller -Xmx (at least %dm) in"
+                  + " BALSA_JAVA_OPTS. See: balsa faq out-of-memory")
+              .formatted(
+                  heapBytes >> 20,
+                  Math.ceilDiv(needed, MIB),
+                  memoryBytes >> 20,
+                  HEAP_BYTES_MIN >> 20));
     }
   }
 
   private long storeBytes() {
-    return heapBytes - heapBytes / CLIENT_HEAP_DIVISOR - BASE_BYTES - queueBytes();
+    return heapBytes - clientBytes - BASE_BYTES - queueBytes();
   }
 
-  /** Returns the memory for commands on their way to the store, and for session results. */
+  /** Returns the memory for commands on their way to the store. */
   private long queueBytes() {
     MemberSettings settings = MemberSettings.forHeap(heapBytes).withCommandBytes(requestBytes);
     return settings.node().queues().proposalBytesMax()
         + settings.node().queues().peerBytesMax()
         + settings.consensus().uncommittedBytesMax()
         + Math.max(settings.consensus().recentBytesMax(), settings.log().tailBytesMax())
-        + ServerSettings.forHeap(heapBytes).services().sessions().bytesMax()
         // One command is being received, and one is being applied.
         + 2L * requestBytes;
   }

@@ -176,13 +176,32 @@ class FlagsTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"--memory-budget-bytes", "--max-session-bytes"})
+  void clientMemoryFitsHeap(String name) throws IOException {
+    assertThat(FlagSettings.memoryQuotaBytes(flags(name + "=450MiB"), 1 << 30))
+        .isBetween(8L << 20, 255L << 20);
+    assertThatThrownBy(() -> FlagSettings.memoryQuotaBytes(flags(name + "=900MiB"), 1 << 30))
+        .hasMessageContainingAll(name, "a heap of 1,024 MiB", "-Xmx");
+  }
+
+  /** The table in docs/server/limits.md. */
+  @ParameterizedTest
+  @CsvSource({"128, 344", "256, 512", "1024, 1520", "4096, 5552"})
+  void processFitsMemory(long heapMib, long neededMib) {
+    HeapPlan plan = HeapPlan.fit(heapMib << 20, 1 << 20, (heapMib / 4 + heapMib / 32) << 20);
+    plan.checkProcessFits(neededMib << 20, 32);
+    assertThatThrownBy(() -> plan.checkProcessFits((neededMib - 1) << 20, 32))
+        .hasMessageContainingAll("needs %,d MiB".formatted(neededMib), "add memory", "-Xmx");
+  }
+
   @Test
   void requestSizeFitsHeap() {
     HeapPlan.check(HeapPlan.HEAP_BYTES_MIN);
     assertThatThrownBy(() -> HeapPlan.check(127 << 20))
         .hasMessageContaining("needs at least 128 MiB; add memory");
-    assertThat(HeapPlan.fit(176 << 20, 10 << 20).requestBytes()).isEqualTo(10 << 20);
-    assertThat(HeapPlan.fit(128 << 20, 32 << 20).requestBytes()).isEqualTo(4 << 20);
+    assertThat(HeapPlan.fit(176 << 20, 10 << 20, 50 << 20).requestBytes()).isEqualTo(10 << 20);
+    assertThat(HeapPlan.fit(128 << 20, 32 << 20, 36 << 20).requestBytes()).isEqualTo(4 << 20);
   }
 
   @Test

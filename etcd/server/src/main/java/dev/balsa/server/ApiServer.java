@@ -238,7 +238,7 @@ public final class ApiServer implements AutoCloseable {
             HttpPort.connectionBytesMax(settings.memoryBytes()),
             clientLimits.tracker(),
             System::nanoTime);
-    clientLimits.tracker().register(Limit.CONNECTIONS, connections::count, max);
+    clientLimits.tracker().register(Limit.CONNECTIONS, connections::count, connections::capacity);
     return connections;
   }
 

@@ -69,6 +69,7 @@ public final class Connections {
   private final LongSupplier nanoClock;
   private final Pool unauthenticated = new Pool();
   private final Pool authenticated = new Pool();
+  private int connectionBytesMax = 1;
 
   /** Creates a tracker with the given limits. */
   public Connections(
@@ -122,6 +123,17 @@ public final class Connections {
 
   public synchronized int count() {
     return unauthenticated.count + authenticated.count;
+  }
+
+  /** Declares that a listener's connections each take the given memory. */
+  public synchronized void expect(int connectionBytes) {
+    connectionBytesMax = Math.max(connectionBytesMax, connectionBytes);
+  }
+
+  /** Returns the count at which evictions begin if all new connections are of the largest kind. */
+  public synchronized long capacity() {
+    long freeBytes = bytesMax - unauthenticated.bytes - authenticated.bytes;
+    return Math.min(connectionsMax, count() + Math.floorDiv(freeBytes, connectionBytesMax));
   }
 
   /** Returns the maximum number of connections, without the allowance. */

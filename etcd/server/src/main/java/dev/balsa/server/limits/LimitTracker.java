@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
 /** Counts and logs the occasions on which clients reach a {@link Limit}. Thread-safe. */
 public final class LimitTracker {
   /** The current usage of a limit and its maximum, in the limit's unit. */
-  public record Gauge(LongSupplier usage, long max) {}
+  public record Gauge(LongSupplier usage, LongSupplier max) {}
 
   private record Counter(LongAdder count, LogRateLimiter lines) {}
 
@@ -76,6 +76,11 @@ public final class LimitTracker {
    * @param usage called on any thread
    */
   public void register(Limit limit, LongSupplier usage, long max) {
+    register(limit, usage, () -> max);
+  }
+
+  /** Publishes the usage of a limit that varies. Both suppliers are called on any thread. */
+  public void register(Limit limit, LongSupplier usage, LongSupplier max) {
     gauges.put(limit, new Gauge(usage, max));
   }
 

@@ -64,7 +64,11 @@ public final class MemoryBudget {
     this.tracker = tracker;
     this.nanoClock = nanoClock;
     this.limit = capacity;
-    tracker.register(Limit.MEMORY, this::usedBytes, capacity);
+    tracker.register(Limit.MEMORY, this::usedBytes, this::limitBytes);
+  }
+
+  private synchronized long limitBytes() {
+    return limit;
   }
 
   /**

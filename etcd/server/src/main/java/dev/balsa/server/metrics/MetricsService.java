@@ -170,8 +170,12 @@ public final class MetricsService {
     out.family("balsa_limit_usage", "gauge", "The usage of a limit, in the unit of its flag.");
     gauges.forEach(
         (limit, gauge) -> out.sample("balsa_limit_usage", label(limit), gauge.usage().getAsLong()));
-    out.family("balsa_limit_max", "gauge", "The value of a limit, in the unit of its flag.");
-    gauges.forEach((limit, gauge) -> out.sample("balsa_limit_max", label(limit), gauge.max()));
+    out.family(
+        "balsa_limit_max",
+        "gauge",
+        "The value of a limit that currently applies, in the unit of its flag.");
+    gauges.forEach(
+        (limit, gauge) -> out.sample("balsa_limit_max", label(limit), gauge.max().getAsLong()));
   }
 
   private void certificates(PrometheusText out) {

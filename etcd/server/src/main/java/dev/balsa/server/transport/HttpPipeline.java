@@ -77,6 +77,13 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
     this.certificates = certificates;
     this.budget = budget;
     this.grpc = grpc;
+    connections.expect(connectionBytes());
+  }
+
+  private int connectionBytes() {
+    return certificates == null && shared == null
+        ? ClientConnection.PLAINTEXT_BYTES
+        : ClientConnection.TLS_BYTES;
   }
 
   /**
@@ -97,9 +104,7 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
     ClientConnection connection =
         new ClientConnection(
             channel,
-            certificates == null && other == null
-                ? ClientConnection.PLAINTEXT_BYTES
-                : ClientConnection.TLS_BYTES,
+            connectionBytes(),
             connections,
             ReadScheduler.of(channel.eventLoop()),
             budget,

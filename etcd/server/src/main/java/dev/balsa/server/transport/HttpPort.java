@@ -20,6 +20,7 @@ import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -62,6 +63,13 @@ public final class HttpPort implements AutoCloseable {
    * which a steady flow of new connections would use up.
    */
   private static final int TASKS_MILLIS = 5;
+
+  /**
+   * The unsent data at which a socket accepts no more. Linux would otherwise buffer megabytes for
+   * each client that does not read, outside the memory budget but within a container's limit.
+   * Unlike a small send buffer, this does not limit the data in flight.
+   */
+  private static final long UNSENT_BYTES_MAX = 64 << 10;
 
   private final String name;
   private final int threads;
@@ -166,7 +174,11 @@ public final class HttpPort implements AutoCloseable {
   }
 
   private ServerBootstrap tcpBootstrap() {
-    return new ServerBootstrap()
+    ServerBootstrap bootstrap = new ServerBootstrap();
+    if (EventLoops.canUseEpoll()) {
+      bootstrap.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, UNSENT_BYTES_MAX);
+    }
+    return bootstrap
         .group(acceptors, loops)
         .channel(
             EventLoops.canUseEpoll()

@@ -7,6 +7,7 @@ import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.limits.Limit;
 import dev.balsa.testing.Rounds;
+import dev.balsa.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -74,6 +75,20 @@ class MemoryBudgetTest {
 
     assertThat(fill(connect("b"), Use.STATE, 4096)).hasSize(FairShare.SMALL_BYTES / 4096);
     assertThat(fillLightly("c", Use.STATE)).isEqualTo(CAPACITY / 16);
+  }
+
+  @Test
+  void gaugeShowsTheLimitAtWhichReservationsAreDenied() {
+    var gauge = clients.tracker().gauges().get(Limit.MEMORY);
+    budget.limitTo(new Random(Seeds.FIRST).nextLong(CAPACITY / 4, CAPACITY * 3 / 4));
+    for (int i = 0; i < 20; i++) {
+      fill(connect("client" + i), Use.RESPONSE, FairShare.SMALL_BYTES);
+    }
+    assertThat(gauge.max().getAsLong() - gauge.usage().getAsLong())
+        .isBetween(0L, 2L * FairShare.SMALL_BYTES);
+
+    budget.limitTo(CAPACITY);
+    assertThat(gauge.max().getAsLong()).isEqualTo(CAPACITY);
   }
 
   @Test
