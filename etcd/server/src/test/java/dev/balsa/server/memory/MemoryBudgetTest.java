@@ -81,8 +81,8 @@ class MemoryBudgetTest {
   void gaugeShowsTheLimitAtWhichReservationsAreDenied() {
     var gauge = clients.tracker().gauges().get(Limit.MEMORY);
     budget.limitTo(new Random(Seeds.FIRST).nextLong(CAPACITY / 4, CAPACITY * 3 / 4));
-    for (int i = 0; i < 20; i++) {
-      fill(connect("client" + i), Use.RESPONSE, FairShare.SMALL_BYTES);
+    for (char client = 'a'; client <= 'z'; client++) {
+      fill(connect(String.valueOf(client)), Use.RESPONSE, FairShare.SMALL_BYTES);
     }
     assertThat(gauge.max().getAsLong() - gauge.usage().getAsLong())
         .isBetween(0L, 2L * FairShare.SMALL_BYTES);
