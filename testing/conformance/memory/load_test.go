@@ -73,11 +73,11 @@ func (l *load) openWatches(connections int) {
 		l.clients.Go(func() {
 			client := newClient(i, true)
 			defer client.CloseIdleConnections()
-			response := l.call(client, "Watch/Watch", field(1, field(1, []byte("idle"))))
+			response, err := l.call(client, "Watch/Watch", field(1, field(1, []byte("idle"))))
 			<-opening
-			if response != nil {
+			if err == nil {
 				l.watches.Add(1)
-				succeeds(response)
+				succeeds(response, err)
 			}
 		})
 	}
@@ -122,36 +122,36 @@ func (l *load) put(client *http.Client, value []byte) bool {
 	return succeeds(l.call(client, "KV/Put", field(1, fmt.Append(nil, "key", rand.Int())), value))
 }
 
-// call sends the concatenated fields as a gRPC request, and returns nil if it fails at once.
-func (l *load) call(client *http.Client, method string, fields ...[]byte) *http.Response {
+// call sends the concatenated fields as a gRPC request.
+func (l *load) call(client *http.Client, method string, fields ...[]byte) (*http.Response, error) {
 	message := slices.Concat(fields...)
 	header := binary.BigEndian.AppendUint32([]byte{0}, uint32(len(message)))
 	body := io.MultiReader(bytes.NewReader(header), bytes.NewReader(message))
 	return l.post(client, "/etcdserverpb."+method, "application/grpc", body)
 }
 
-func (l *load) post(client *http.Client, path, contentType string, body io.Reader) *http.Response {
+func (l *load) post(client *http.Client, path, contentType string, body io.Reader) (*http.Response, error) {
 	request, _ := http.NewRequestWithContext(l.ctx, http.MethodPost, l.url+path, body) // the URL is valid
 	request.Header.Set("Content-Type", contentType)
 	request.Header.Set("TE", "trailers")
 	response, err := client.Do(request)
 	if err != nil {
-		return nil
+		return nil, err
 	}
 	if response.StatusCode != http.StatusOK || response.Header.Get("Grpc-Status") != "" {
 		response.Body.Close()
-		return nil
+		return nil, fmt.Errorf("the call was rejected: %s %v", response.Status, response.Header)
 	}
-	return response
+	return response, nil
 }
 
 // hold leaves a response unread for a few seconds.
-func (l *load) hold(response *http.Response) bool {
-	if response != nil {
+func (l *load) hold(response *http.Response, err error) bool {
+	if err == nil {
 		l.pause(2*time.Second + rand.N(6*time.Second))
 		response.Body.Close()
 	}
-	return response != nil
+	return err == nil
 }
 
 func (l *load) pause(duration time.Duration) {
@@ -161,14 +161,18 @@ func (l *load) pause(duration time.Duration) {
 	}
 }
 
-// succeeds reads a gRPC response to its end.
-func succeeds(response *http.Response) bool {
-	if response == nil {
-		return false
+func succeeds(response *http.Response, err error) bool { return finish(response, err) == nil }
+
+// finish reads a gRPC response to its end.
+func finish(response *http.Response, err error) error {
+	if err != nil {
+		return err
 	}
 	defer response.Body.Close()
-	_, err := io.Copy(io.Discard, response.Body)
-	return err == nil && response.Trailer.Get("Grpc-Status") == "0"
+	if _, err = io.Copy(io.Discard, response.Body); err == nil && response.Trailer.Get("Grpc-Status") != "0" {
+		return fmt.Errorf("the call failed: %v", response.Trailer)
+	}
+	return err
 }
 
 // field encodes a length-delimited protobuf field.

@@ -109,8 +109,8 @@ func fillAndList(t *testing.T, m *member.Member, group *cgroup) {
 		requireRunning(t, m, group)
 		return !stored && metric(t, m, `balsa_limit_reached_total{limit="quota"}`) > 0
 	})
-	if !succeeds(l.call(client, "KV/Range", allKeys)) {
-		t.Error("the server did not list the full store")
+	if err := finish(l.call(client, "KV/Range", allKeys)); err != nil {
+		t.Error("the server did not list the full store:", err)
 	}
 	requireRunning(t, m, group)
 }
