@@ -208,8 +208,8 @@ final class Attacks {
     var withToken = Map.of("content-type", "application/grpc", "token", "t".repeat(15_000));
     Attacker.ConnectionStep resetCompressed =
         c -> {
-          c.send(c.open("POST", "/" + Rpc.WATCH, Http2Connection.GRPC, false), empty, false);
-          c.cancel();
+          c.resetCalls(1500, Rpc.WATCH.toString(), empty);
+          Thread.sleep(1000);
         };
     Consumer<Attacker> resetPuts =
         a ->
@@ -234,8 +234,8 @@ final class Attacks {
                     c.call(1, Rpc.RANGE, () -> range(LARGE))
                         .call(200, Rpc.RANGE, () -> range("k".repeat(MB / 4))));
     return List.of(
-        new Attack("reset-compressed", REQUESTS, 500_000, a -> a.flood(300, NEVER, resetCompressed))
-            .orLimit("memory")
+        new Attack(
+                "reset-compressed", REQUESTS, 5_000_000, a -> a.flood(370, NEVER, resetCompressed))
             .with(Trait.AUTHENTICATION),
         new Attack("unread-results", BYTES_SENT, 60 * MB, unreadResults).orLimit("memory"),
         new Attack("leaderless-resets", REQUESTS, 5000, resetPuts).with(Trait.NO_LEADER),

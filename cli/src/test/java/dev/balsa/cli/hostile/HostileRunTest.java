@@ -44,7 +44,8 @@ class HostileRunTest {
         run(
             SmallestServer.command(),
             SmallestServer::startRestored,
-            "unread-ranges,trailing-data,streams,unread-watchers,large-writes,expensive-writes,"
+            "unread-ranges,unread-results,trailing-data,streams,"
+                + "unread-watchers,large-writes,expensive-writes,"
                 + "too-expensive-writes");
 
     assertThat(results)

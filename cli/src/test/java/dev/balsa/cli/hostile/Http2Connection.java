@@ -160,6 +160,30 @@ final class Http2Connection implements AutoCloseable {
     flush();
   }
 
+  /**
+   * Starts calls and cancels each after its body, in as few bytes as possible. All calls of this
+   * connection must have the same method, because the first one fills HPACK's table.
+   */
+  void resetCalls(int calls, String method, byte[] body) throws IOException {
+    for (int i = 0; i < calls; i++) {
+      ByteArrayOutputStream block = new ByteArrayOutputStream();
+      block.writeBytes(new byte[] {(byte) 0x83, (byte) 0x86});
+      lastId += 2;
+      if (lastId == 1) {
+        block.write(0x44);
+        literal(block, "/" + method);
+        block.write(0x5f);
+        literal(block, "application/grpc");
+      } else {
+        block.writeBytes(new byte[] {(byte) 0xbf, (byte) 0xbe});
+      }
+      frame(HEADERS, END_HEADERS, lastId, ByteBuffer.wrap(block.toByteArray()));
+      frame(DATA, 0, lastId, ByteBuffer.wrap(body));
+      cancel();
+    }
+    attacker.count(Count.REQUESTS, calls);
+  }
+
   /** Starts and ends a call without a request. The frames are buffered. */
   void emptyCall(String method) throws IOException {
     headers(method, END_STREAM);

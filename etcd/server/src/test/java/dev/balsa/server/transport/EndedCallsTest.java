@@ -67,7 +67,8 @@ class EndedCallsTest {
       }
 
       Await.until("all calls have ended", () -> openCalls() == 0);
-      assertCollected(served, GrpcCall.class, before);
+      // A task that has started, such as hashing a password, has its call until it returns.
+      Await.until("all calls are garbage", () -> instances(GrpcCall.class) <= before);
     }
   }
 
@@ -82,7 +83,7 @@ class EndedCallsTest {
       assertThat(hasty.post("/v3/kv/range", "{\"key\":\"aw==\"}").status()).isNotEqualTo(200);
       assertThat(hasty.post("/v3/kv/put", "{\"key\":\"aw==\"}").status()).isNotEqualTo(200);
 
-      assertCollected(hasty, HttpExchange.class, before);
+      assertCollected(hasty, before);
     }
   }
 
@@ -106,13 +107,12 @@ class EndedCallsTest {
   }
 
   /** Makes a fixed number of attempts, because waiting would outlast a timer that has the call. */
-  private static void assertCollected(TestServer server, Class<?> type, long before)
-      throws IOException {
+  private static void assertCollected(TestServer server, long before) throws IOException {
     try (RawHttp2 probe = new RawHttp2(server)) {
       long now = Long.MAX_VALUE;
       for (int i = 0; i < 10 && now > before; i++) {
         probe.sync();
-        now = instances(type);
+        now = instances(HttpExchange.class);
       }
       assertThat(now).isLessThanOrEqualTo(before);
     }
