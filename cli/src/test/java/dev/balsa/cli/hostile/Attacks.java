@@ -208,8 +208,10 @@ final class Attacks {
     var withToken = Map.of("content-type", "application/grpc", "token", "t".repeat(15_000));
     Attacker.ConnectionStep resetCompressed =
         c -> {
-          c.resetCalls(1500, Rpc.WATCH.toString(), empty);
-          Thread.sleep(1000);
+          c.resetCalls(500, Rpc.WATCH.toString(), empty);
+          // The error shows that the member has read this far.
+          c.emptyCall("no/Method");
+          c.flush().awaitOpenCalls(6);
         };
     Consumer<Attacker> resetPuts =
         a ->
@@ -234,8 +236,7 @@ final class Attacks {
                     c.call(1, Rpc.RANGE, () -> range(LARGE))
                         .call(200, Rpc.RANGE, () -> range("k".repeat(MB / 4))));
     return List.of(
-        new Attack(
-                "reset-compressed", REQUESTS, 5_000_000, a -> a.flood(370, NEVER, resetCompressed))
+        new Attack("reset-compressed", ERRORS, 100, a -> a.flood(150, ALL, resetCompressed))
             .with(Trait.AUTHENTICATION),
         new Attack("unread-results", BYTES_SENT, 60 * MB, unreadResults).orLimit("memory"),
         new Attack("leaderless-resets", REQUESTS, 5000, resetPuts).with(Trait.NO_LEADER),

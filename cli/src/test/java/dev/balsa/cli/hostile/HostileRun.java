@@ -42,7 +42,7 @@ public final class HostileRun implements AutoCloseable {
   /** How much longer an attack may run to reach its goal. */
   private static final Duration EXTENSION = Duration.ofSeconds(20);
 
-  private static final int RANDOM_TIME_FACTOR = 4;
+  private static final int RANDOM_TIME_FACTOR = 2;
   private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(1500);
   private static final String TLS_HOST = "127.0.0.3";
   private static final int TTL_SECONDS = 3;
@@ -206,6 +206,10 @@ public final class HostileRun implements AutoCloseable {
       Map<String, Long> before = operator.limitsReached();
       HeapOracle heap =
           round.checksHeap() ? oracle(cluster.process(leader.id()), operator, attack) : null;
+      if (!attack.has(Trait.NO_LEADER)) {
+        // On a busy machine, the pause for the measurement can cause an election.
+        retry(cluster, operator::revision);
+      }
       Outcome outcome =
           perform(round, leader, operator, before, heap == null ? () -> {} : heap::sample);
       Map<String, Long> limits = limitsSince(before, operator);
@@ -269,21 +273,22 @@ public final class HostileRun implements AutoCloseable {
         Attacker attacker = new Attacker(target, source, operator, usesTls)) {
       second.start();
       long start = System.nanoTime();
-      long sampled = start;
       attack.start(attacker);
-      while (since(start).compareTo(round.time()) < 0
-          || (since(start).compareTo(round.time().plus(round.extension())) < 0
-              && !second.hasFailed()
-              && !attack.isEffective(attacker.counts(), Map.of())
-              && !attack.isEffective(Map.of(), limitsSince(before, operator)))) {
-        if (since(sampled).compareTo(SAMPLE_INTERVAL) >= 0) {
-          sample.run();
-          sampled = System.nanoTime();
-        }
+      Thread.sleep(round.time());
+      while (since(start).compareTo(round.time().plus(round.extension())) < 0
+          && !second.hasFailed()
+          && !attack.isEffective(attacker.counts(), Map.of())
+          && !attack.isEffective(Map.of(), limitsSince(before, operator))) {
         Thread.sleep(POLL_INTERVAL);
       }
+      Outcome outcome = new Outcome(since(start), second.finish(), attacker.counts());
+      // A measurement pauses the member, so the attack continues without the second client.
       sample.run();
-      return new Outcome(since(start), second.finish(), attacker.counts());
+      for (int i = 0; attack.has(Trait.RANDOM) && i < round.time().toSeconds(); i++) {
+        Thread.sleep(SAMPLE_INTERVAL);
+        sample.run();
+      }
+      return outcome;
     } catch (ClientException e) {
       throw new IOException("a request failed before " + attack + ": " + e.getMessage(), e);
     }

@@ -18,7 +18,8 @@ record LiveHeap(Map<String, Long> bytesByClass) {
   static LiveHeap of(long pid) throws IOException {
     String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     Process process =
-        new ProcessBuilder(jcmd, "-J-XX:TieredStopAtLevel=1", "" + pid, "GC.class_histogram")
+        new ProcessBuilder(
+                jcmd, "-J-XX:TieredStopAtLevel=1", "" + pid, "GC.class_histogram", "-parallel=1")
             .redirectErrorStream(true)
             .start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
