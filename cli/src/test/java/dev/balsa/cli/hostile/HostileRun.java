@@ -208,7 +208,7 @@ public final class HostileRun implements AutoCloseable {
           round.checksHeap() ? oracle(cluster.process(leader.id()), operator, attack) : null;
       if (!attack.has(Trait.NO_LEADER)) {
         // On a busy machine, the pause for the measurement can cause an election.
-        retry(cluster, operator::revision);
+        cluster.await("the member is healthy", operator::isHealthy);
       }
       Outcome outcome =
           perform(round, leader, operator, before, heap == null ? () -> {} : heap::sample);

@@ -156,6 +156,15 @@ final class Operator implements AutoCloseable {
     }
   }
 
+  /** Returns whether the member can read linearizably. This needs no credentials. */
+  boolean isHealthy() {
+    try {
+      return member.httpGet("/health", TIMEOUT).contains("true");
+    } catch (IOException unhealthy) {
+      return false;
+    }
+  }
+
   private void load(String prefix, int keys, int keysPerTxn, int valueBytes) {
     long stored =
         client.call(Rpc.RANGE, TextRequests.prefix(prefix).setCountOnly(true).build()).getCount();
