@@ -223,7 +223,9 @@ final class HttpStream extends ChannelDuplexHandler implements StreamListener {
       if (unsentSlices++ == 0) {
         restartWriteTimeout();
       }
-      written = connection.write(http2, slice, slice.readableBytes(), isLast && !data.isReadable());
+      // Any slice retains all of the data, so the final one carries the charge.
+      boolean isFinal = !data.isReadable();
+      written = connection.write(http2, slice, isFinal ? bytes : 0, isLast && isFinal);
       written.addListener(done -> {
         unsentSlices--;
         restartWriteTimeout();

@@ -28,6 +28,7 @@ import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -186,6 +187,29 @@ class HttpStreamTest {
       assertThat(client.sync()).noneMatch(frame -> frame.stream() == 3);
       client.send(RST_STREAM, 0, 1, CANCEL);
       client.await(WINDOW_UPDATE, 3);
+    }
+  }
+
+  @Test
+  void responseStaysChargedUntilItsLastByteIsSent() throws Exception {
+    try (TestServer served = new TestServer();
+        RawHttp probe = served.connect();
+        RawHttp2 client = new RawHttp2(served)) {
+      client.send(SETTINGS, 0, 0, NO_WINDOW);
+      long retainedBytes = 0;
+      for (int stream = 1; stream < 20; stream += 2) {
+        request(client, stream, "GET /metrics", "");
+        var block = Unpooled.copiedBuffer(client.await(HEADERS, stream).payload(), ISO_8859_1);
+        int length = decoder.decodeHeaders(stream, block).getInt("content-length", 0);
+        byte[] allButOne = ByteBuffer.allocate(4).putInt(length - 1).array();
+        client.send(WINDOW_UPDATE, 0, 0, allButOne);
+        client.send(WINDOW_UPDATE, 0, stream, allButOne);
+        for (int read = 0; read < length - 1; ) {
+          read += client.await(DATA, stream).payload().length();
+        }
+        retainedBytes += length;
+      }
+      assertThat(chargedBytes(probe)).isGreaterThan(retainedBytes);
     }
   }
 
