@@ -4,9 +4,11 @@ import dev.balsa.core.Entry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,7 @@ public final class UnsyncedEntries {
   /** At most two: the oldest, so that newer ones cannot starve it, and the newest. */
   private final Deque<SnapshotterMessage.Take> snapshots = new ArrayDeque<>();
 
-  private final NavigableMap<Long, CompletableFuture<@Nullable Void>> waiters = new TreeMap<>();
+  private final NavigableMap<Long, Set<CompletableFuture<?>>> waiters = new TreeMap<>();
   private long durableIndex;
   private long readIndex;
   private @Nullable String stopReason;
@@ -58,7 +60,7 @@ public final class UnsyncedEntries {
       snapshots.removeFirst();
     }
     while (!waiters.isEmpty() && !isUnsynced(waiters.firstKey())) {
-      waiters.pollFirstEntry().getValue().complete(null);
+      waiters.pollFirstEntry().getValue().forEach(waiter -> waiter.complete(null));
     }
   }
 
@@ -117,16 +119,26 @@ public final class UnsyncedEntries {
 
   /**
    * Returns a future that completes when a committed entry is durable. Its dependent actions must
-   * not block.
+   * not block. Canceling it removes it from this queue.
    */
   public synchronized CompletableFuture<?> whenSynced(long index) {
     if (!isUnsynced(index)) {
       return CompletableFuture.completedFuture(null);
     }
     String reason = stopReason;
-    return reason == null
-        ? waiters.computeIfAbsent(index, same -> new CompletableFuture<>()).copy()
-        : CompletableFuture.failedFuture(RequestErrors.stopped(reason));
+    if (reason != null) {
+      return CompletableFuture.failedFuture(RequestErrors.stopped(reason));
+    }
+    CompletableFuture<?> waiter = new CompletableFuture<>();
+    waiters.computeIfAbsent(index, same -> new LinkedHashSet<>()).add(waiter);
+    var unused = waiter.whenComplete((result, failure) -> remove(index, waiter));
+    return waiter;
+  }
+
+  @SuppressWarnings("CollectionUndefinedEquality") // A future is equal only to itself.
+  private synchronized void remove(long index, CompletableFuture<?> waiter) {
+    waiters.computeIfPresent(
+        index, (same, all) -> all.remove(waiter) && all.isEmpty() ? null : all);
   }
 
   /** Fails all work that waits, because the node is stopping. */
@@ -137,7 +149,7 @@ public final class UnsyncedEntries {
       stopReason = reason;
       snapshots.forEach(take -> requests.addAll(take.requests()));
       snapshots.clear();
-      futures = List.copyOf(waiters.values());
+      futures = waiters.values().stream().flatMap(Set::stream).toList();
       waiters.clear();
     }
     requests.forEach(request -> request.drop(reason));

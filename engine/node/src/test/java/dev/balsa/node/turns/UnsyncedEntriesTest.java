@@ -7,6 +7,7 @@ import dev.balsa.core.Configuration;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.SnapshotMeta;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +68,23 @@ class UnsyncedEntriesTest {
     unsynced.close("stopped");
     assertThat(fourth).isCompletedExceptionally();
     assertThat(unsynced.whenSynced(4)).isCompletedExceptionally();
+  }
+
+  @Test
+  void canceledWaiterIsGarbageWhileOthersWait() {
+    unsynced.add(entries(1, 5, 1));
+    CompletableFuture<?> other = unsynced.whenSynced(3);
+    WeakReference<?> canceled = waitAndCancel(3);
+    System.gc();
+    assertThat(canceled.get()).isNull();
+    unsynced.synced(3);
+    assertThat(other).isCompleted();
+  }
+
+  private WeakReference<?> waitAndCancel(long index) {
+    CompletableFuture<?> waiter = unsynced.whenSynced(index);
+    waiter.cancel(false);
+    return new WeakReference<>(waiter);
   }
 
   @Test

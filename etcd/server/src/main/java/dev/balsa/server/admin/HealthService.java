@@ -175,7 +175,11 @@ public final class HealthService {
     CompletableFuture<String> checked =
         store
             .caughtUp(exchange)
-            .thenCompose(done -> member.node().synced().thenApply(synced -> ""));
+            .thenCompose(done -> {
+              CompletableFuture<?> synced = member.node().synced();
+              exchange.enqueued(() -> synced.cancel(false));
+              return synced.thenApply(durable -> "");
+            });
     // Unlike canceling, this creates no exception. Nobody reads the reason.
     exchange.enqueued(() -> checked.complete("canceled"));
     return Daemons.orTimeout(checked, timeoutMillis)
