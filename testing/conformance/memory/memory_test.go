@@ -109,8 +109,18 @@ func fillAndList(t *testing.T, m *member.Member, group *cgroup) {
 		requireRunning(t, m, group)
 		return !stored && metric(t, m, `balsa_limit_reached_total{limit="quota"}`) > 0
 	})
+	// The log is rate-limited and asynchronous, so only the counters show whether a limit closed the connection.
+	reached := func() map[string]int {
+		counts := map[string]int{}
+		for _, limit := range []string{"memory", "heap", "connections"} {
+			counts[limit] = metric(t, m, `balsa_limit_reached_total{limit="`+limit+`"}`)
+		}
+		return counts
+	}
+	before := reached()
 	if err := finish(l.call(client, "KV/Range", allKeys)); err != nil {
 		t.Error("the server did not list the full store:", err)
+		t.Log("limits reached before the list:", before, "and after it:", reached())
 	}
 	requireRunning(t, m, group)
 }
