@@ -133,13 +133,18 @@ final class ChangeForwarder {
   void turned(long nowNanos, CoreStatus status) {
     for (int i = 0; i < all.size(); i++) {
       Open open = all.get(i);
-      if (open.request.isCancelled()) {
-        open.request.fail(new Unknown("the request was canceled"));
-      } else if (!open.request.isDone()) {
+      if (!open.request.isDone()) {
         advance(nowNanos, open, status, MembershipView.of(status));
       }
     }
-    all.removeIf(open -> open.request.isDone());
+    all.removeIf(open -> {
+      // Another thread may cancel at any moment, and canceling does not return the quota.
+      boolean isDone = open.request.isDone();
+      if (isDone) {
+        open.request.fail(new Unknown("the request was canceled"));
+      }
+      return isDone;
+    });
   }
 
   private void advance(long nowNanos, Open open, CoreStatus status, MembershipView members) {

@@ -40,6 +40,11 @@ final class RequestIntake {
   /** Requests to reclaim space stay pending for as long as a snapshot takes, so few may wait. */
   private static final int RECLAIMS_MAX = 16;
 
+  /**
+   * These requests outlast callers that give up, and the consensus loop scans some in each turn.
+   */
+  static final int ADMIN_REQUESTS_MAX = 256;
+
   private final NodeSettings settings;
   private final StateMachine stateMachine;
   private final IntSupplier clusterLevel;
@@ -48,6 +53,7 @@ final class RequestIntake {
   private final Lifecycle lifecycle;
   private final Quota proposalBytes;
   private final Quota readsOpen;
+  private final Quota adminRequestsOpen = new Quota(ADMIN_REQUESTS_MAX);
   private final Quota reclaimsOpen = new Quota(RECLAIMS_MAX);
 
   /**
@@ -152,22 +158,22 @@ final class RequestIntake {
 
   /** Implements {@link RaftNode#transferLeadership(long)}. */
   CompletableFuture<Long> transferLeadership(long to) {
-    if (!readsOpen.tryAcquire(1)) {
-      return tooManyReads();
+    if (!adminRequestsOpen.tryAcquire(1)) {
+      return tooManyAdminRequests();
     }
-    TransferLeadership request = new TransferLeadership(to, deadlineNanos(), readsOpen);
+    TransferLeadership request = new TransferLeadership(to, deadlineNanos(), adminRequestsOpen);
     submit(mailboxes.consensus(), request);
     return request;
   }
 
   /** Implements {@link RaftNode#changeMembers}. */
   CompletableFuture<MembershipView> changeMembers(UnaryOperator<MembershipTarget> change) {
-    if (!readsOpen.tryAcquire(1)) {
-      return tooManyReads();
+    if (!adminRequestsOpen.tryAcquire(1)) {
+      return tooManyAdminRequests();
     }
     long deadlineNanos =
         clock.nanos() + settings.limits().timeouts().changeTimeoutMillis() * 1_000_000L;
-    MemberChange request = new MemberChange(change, deadlineNanos, readsOpen);
+    MemberChange request = new MemberChange(change, deadlineNanos, adminRequestsOpen);
     submit(mailboxes.consensus(), request);
     return request;
   }
@@ -175,11 +181,12 @@ final class RequestIntake {
   /** Implements {@link RaftNode#requestChange}. */
   CompletableFuture<MembershipView> requestChange(ChangeRequest change, ChangeOptions options) {
     Check.range("timeoutMillis", options.timeoutMillis(), 1, Integer.MAX_VALUE);
-    if (!readsOpen.tryAcquire(1)) {
-      return tooManyReads();
+    if (!adminRequestsOpen.tryAcquire(1)) {
+      return tooManyAdminRequests();
     }
     long deadlineNanos = clock.nanos() + options.timeoutMillis() * 1_000_000L;
-    NodeRequest.Change request = new NodeRequest.Change(change, options, deadlineNanos, readsOpen);
+    NodeRequest.Change request =
+        new NodeRequest.Change(change, options, deadlineNanos, adminRequestsOpen);
     submit(mailboxes.consensus(), request);
     return request;
   }
@@ -207,11 +214,11 @@ final class RequestIntake {
    * @param isForwarded see {@link NodeRequest.Upgrade#isForwarded}
    */
   CompletableFuture<?> raiseLevel(int levelMax, boolean isForwarded) {
-    if (!readsOpen.tryAcquire(1)) {
-      return tooManyReads();
+    if (!adminRequestsOpen.tryAcquire(1)) {
+      return tooManyAdminRequests();
     }
     NodeRequest.Upgrade request =
-        new NodeRequest.Upgrade(levelMax, isForwarded, deadlineNanos(), readsOpen);
+        new NodeRequest.Upgrade(levelMax, isForwarded, deadlineNanos(), adminRequestsOpen);
     submit(mailboxes.consensus(), request);
     return request;
   }
@@ -233,13 +240,13 @@ final class RequestIntake {
 
   /** Implements {@link RaftNode#takeSnapshot} and {@link RaftNode#reclaimSpace}. */
   CompletableFuture<Long> takeSnapshot(boolean reclaimsSpace) {
-    Quota quota = reclaimsSpace ? reclaimsOpen : readsOpen;
+    Quota quota = reclaimsSpace ? reclaimsOpen : adminRequestsOpen;
     if (!quota.tryAcquire(1)) {
       return reclaimsSpace
           ? reject(
               NotDone.Reason.OVERLOADED,
               RECLAIMS_MAX + " requests to reclaim space are already pending; retry later")
-          : tooManyReads();
+          : tooManyAdminRequests();
     }
     NodeRequest.TakeSnapshot request =
         new NodeRequest.TakeSnapshot(reclaimsSpace, deadlineNanos(), quota);
@@ -250,7 +257,9 @@ final class RequestIntake {
   private <T extends @Nullable Object> CompletableFuture<T> submitRead(
       Mailbox<? super Query<T>> mailbox, Consistency consistency, LongFunction<T> reader) {
     if (!readsOpen.tryAcquire(1)) {
-      return tooManyReads();
+      return reject(
+          NotDone.Reason.OVERLOADED,
+          "too many pending reads: readsMax is " + readsOpen.limit() + "; retry later");
     }
     Query<T> request = new Query<>(consistency, reader, clock.nanos(), deadlineNanos(), readsOpen);
     submit(mailbox, request);
@@ -278,11 +287,10 @@ final class RequestIntake {
     return false;
   }
 
-  /** Administrative requests count as reads. */
-  private <T extends @Nullable Object> CompletableFuture<T> tooManyReads() {
+  private static <T extends @Nullable Object> CompletableFuture<T> tooManyAdminRequests() {
     return reject(
         NotDone.Reason.OVERLOADED,
-        "too many pending reads: readsMax is " + readsOpen.limit() + "; retry later");
+        ADMIN_REQUESTS_MAX + " administrative requests are already pending; retry later");
   }
 
   private static <T extends @Nullable Object> CompletableFuture<T> reject(

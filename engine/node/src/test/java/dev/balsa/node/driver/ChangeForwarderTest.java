@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -198,6 +199,42 @@ class ChangeForwarderTest {
               rejection(cluster, request(follower, Kind.REMOVE, follower.id(), AS_ETCD)).obstacle())
           .isEqualTo(NotDone.Obstacle.VOTER_NOT_STARTED);
       assertThat(ended(cluster, request(follower, Kind.REMOVE, 5, AS_ETCD))).isCompleted();
+    }
+  }
+
+  @Test
+  void changeThatIsCanceledDuringATurnReturnsItsQuota() {
+    try (SteppedCluster cluster = new SteppedCluster(directory, 3, 816)) {
+      cluster.leader();
+      Member follower = cluster.follower();
+      cluster.advance(100);
+      cluster.network.lose(message -> message instanceof ForwardedChange);
+      List<CompletableFuture<?>> all = new ArrayList<>();
+      var cancels = new ChangeOptions(50_000, false, members -> all.getLast().cancel(false));
+      for (int i = 0; i <= RequestIntake.ADMIN_REQUESTS_MAX; i++) {
+        all.add(request(follower, Kind.REMOVE, 4, cancels));
+        cluster.settle();
+        assertThat(all.getLast()).as("request %d", i).isCancelled();
+      }
+    }
+  }
+
+  @Test
+  void administrativeRequestsAreLimitedAndLeaveRoomForReads() {
+    try (SteppedCluster cluster = new SteppedCluster(directory, 3, 817)) {
+      Member leader = cluster.leader();
+      RaftNode node = leader.node();
+      List<Supplier<CompletableFuture<?>>> kinds =
+          List.of(
+              node::upgrade,
+              node::takeSnapshot,
+              () -> node.transferLeadership(leader.id()),
+              () -> request(leader, Kind.REMOVE, 4, PATIENT));
+      for (int i = 0; i < RequestIntake.ADMIN_REQUESTS_MAX; i++) {
+        assertThat(kinds.get(cluster.random.nextInt(kinds.size())).get().cancel(false)).isTrue();
+      }
+      kinds.forEach(kind -> assertThat(kind.get()).isCompletedExceptionally());
+      assertThat(ended(cluster, node.read(() -> true))).isCompleted();
     }
   }
 

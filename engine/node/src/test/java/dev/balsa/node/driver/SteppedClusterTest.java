@@ -323,15 +323,20 @@ class SteppedClusterTest {
       for (int i = 0; i < 1000; i++) {
         assertThat(node.readLocal(() -> "r")).isNotDone();
       }
+      CompletableFuture<String> read = node.read(() -> "r");
+      assertNotDone(read, Reason.OVERLOADED);
+      assertThat(Await.failure(read)).hasMessageContaining("readsMax is 1000");
+      for (int i = 0; i < RequestIntake.ADMIN_REQUESTS_MAX; i++) {
+        assertThat(node.upgrade(1)).isNotDone();
+      }
       for (CompletableFuture<?> request :
           List.of(
-              node.read(() -> "r"),
               node.transferLeadership(1),
               node.changeMembers(members -> members),
               node.upgrade(1),
               node.takeSnapshot())) {
         assertNotDone(request, Reason.OVERLOADED);
-        assertThat(Await.failure(request)).hasMessageContaining("readsMax is 1000");
+        assertThat(Await.failure(request)).hasMessageContaining("256 administrative requests");
       }
       cluster.until(
           "all requests complete", () -> writes.stream().allMatch(CompletableFuture::isDone));
