@@ -145,15 +145,16 @@ class RecipePagesTest {
     DistributedQueue<String> orders = balsa.queue("orders", String.class);
     orders.put("unknown");
     for (int attempt = 1; attempt <= 3; attempt++) {
-      assertThatThrownBy(() -> consume(orders)).isInstanceOf(IllegalArgumentException.class);
+      assertThatThrownBy(this::consume).isInstanceOf(IllegalArgumentException.class);
     }
-    consume(orders);
+    consume();
     assertThat(orders.size()).isZero();
     assertThat(balsa.queue("failed-orders", String.class).take()).isEqualTo("unknown");
   }
 
-  private void consume(DistributedQueue<String> orders) throws InterruptedException {
+  private void consume() throws InterruptedException {
     // queue.md
+    DistributedQueue<String> orders = balsa.queue("orders", String.class);
     DistributedQueue<String> failed = balsa.queue("failed-orders", String.class);
     try (Delivery<String> order = orders.receive()) {
       if (order.attempt() > 3) {
