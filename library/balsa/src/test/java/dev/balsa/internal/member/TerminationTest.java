@@ -11,8 +11,8 @@ import dev.balsa.testing.SystemTest;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,10 +28,21 @@ final class TerminationTest {
     var callbacks = new LinkedBlockingQueue<Runnable>();
     ApplicationThreads threads =
         override(
-            ApplicationThreads.class, RealThreads.INSTANCE, "callbacks", (Executor) callbacks::add);
+            ApplicationThreads.class,
+            RealThreads.INSTANCE,
+            "start",
+            arguments -> {
+              String name = (String) arguments[0];
+              Runnable task = (Runnable) arguments[1];
+              if (!name.equals("balsa-termination")) {
+                return RealThreads.INSTANCE.start(name, task);
+              }
+              callbacks.add(task);
+              return new Thread(task);
+            });
     RunningMember parts = MemberAssembly.start(cluster, 1);
-    parts = override(RunningMember.class, parts, "threads", threads);
-    parts = override(RunningMember.class, parts, "fenced", fenced);
+    parts = override(RunningMember.class, parts, "threads", none -> threads);
+    parts = override(RunningMember.class, parts, "fenced", none -> fenced);
     var cause = new BalsaStartException(BalsaStartException.Kind.FENCED, "fenced", null);
 
     try (EmbeddedMember member = EmbeddedMember.on(cluster, parts, observer -> {})) {
@@ -47,12 +58,15 @@ final class TerminationTest {
     }
   }
 
-  private static <T> T override(Class<T> type, T target, String method, Object result) {
+  private static <T> T override(
+      Class<T> type, T target, String method, Function<Object[], Object> result) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
             (proxy, called, arguments) ->
-                called.getName().equals(method) ? result : called.invoke(target, arguments)));
+                called.getName().equals(method)
+                    ? result.apply(arguments)
+                    : called.invoke(target, arguments)));
   }
 }
