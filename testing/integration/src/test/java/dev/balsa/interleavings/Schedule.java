@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntUnaryOperator;
@@ -256,7 +257,7 @@ public final class Schedule {
     current.task(thread).hasPermit = true;
   }
 
-  public static Thread unstarted(Thread.Builder.OfPlatform builder, Runnable body) {
+  public static Thread newThread(ThreadFactory factory, Runnable body) {
     return current.new Task(body).thread;
   }
 

@@ -45,7 +45,8 @@ final class SteppingClassLoader extends ClassLoader {
 
   /** The calls that go to the method of the same name in {@link Schedule}. */
   private static final Pattern REPLACED =
-      Pattern.compile(".*/(LockSupport#.*|Thread#(start|isVirtual)|.*#unstarted|Executor#execute)");
+      Pattern.compile(
+          ".*/(LockSupport#.*|Thread#(start|isVirtual)|ThreadFactory#newThread|Executor#execute)");
 
   private static final ClassDesc SCHEDULE = ClassDesc.of(Schedule.class.getName());
 
