@@ -158,6 +158,7 @@ final class LogRepairScenario {
     long rejections =
         logged.stream()
             .filter(line -> line.contains(Narrator.STEP) && !line.endsWith(overNoOp))
+            .distinct() // on a slow machine, a leader can send the same probe again
             .count();
     long probes = rejections + 1;
     long most = oneStep ? CONFLICTING + 1 : CONFLICTING_TERMS + 1;
