@@ -673,9 +673,12 @@ final class RecoverySequence extends Handler {
     ScrubLimits scrub = new ScrubLimits(64 << 20, 300);
     victims.forEach(
         each -> each.start(each.config(cluster).settings(each.settings.withScrub(scrub))));
-    for (Path table : damaged) {
+    for (RecoveryMachine machine : victims) {
+      // The new list is durable before the applier switches to it, and until then, reads can fail.
       Await.until(
-          table + " is replaced", () -> isIntact(Objects.requireNonNull(table.getParent())));
+          "member " + machine.self.id() + " has replaced its damaged tables",
+          () ->
+              isIntact(machine.directory) && machine.member().raftNode().status().repair() == null);
     }
   }
 

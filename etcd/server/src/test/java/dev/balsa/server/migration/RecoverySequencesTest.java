@@ -7,6 +7,7 @@ import dev.balsa.testing.Seeds;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,5 +28,11 @@ class RecoverySequencesTest {
   @MethodSource("seeds")
   void recoveryNeverGoesBackUnnoticed(long seed, @TempDir Path directory) {
     RecoverySequence.run(seed, directory);
+  }
+
+  /** A member rejoins, and then survives two recoveries with a snapshot between them. */
+  @Test
+  void replacementCanSurviveSeveralRecoveries(@TempDir Path directory) {
+    RecoverySequence.run(2043819956, directory);
   }
 }

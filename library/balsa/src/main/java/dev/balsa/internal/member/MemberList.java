@@ -36,8 +36,9 @@ public final class MemberList {
         cluster.members().stream().map(each -> new Address(each.id(), each.address())).toList();
     boolean asBefore =
         listed.equals(opened.directory().startedWith().stream().map(Address::member).toList());
-    List<Long> began = opened.directory().bootstrap().voters();
-    Set<Long> known = new TreeSet<>(began);
+    Set<Long> known = new TreeSet<>();
+    // The initial voter of a recovered cluster can be a replacement, whose ID is not its number.
+    opened.directory().bootstrap().voters().forEach(id -> known.add(MemberId.number(id)));
     List<Configuration> configurations = opened.configurations(cluster);
     for (Configuration each : configurations) {
       each.members().forEach(id -> known.add(MemberId.number(id)));
