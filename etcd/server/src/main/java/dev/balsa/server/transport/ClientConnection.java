@@ -305,6 +305,16 @@ final class ClientConnection extends ChannelDuplexHandler {
     List.copyOf(turns).forEach(Turn::run);
   }
 
+  /** Only the socket's own errors arrive here, possibly before any protocol is installed. */
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    if (equals(ctx.pipeline().last())) {
+      ctx.close();
+    } else {
+      ctx.fireExceptionCaught(cause);
+    }
+  }
+
   /** Intercepts reads, because Netty's decoders request them even if auto-read is off. */
   @Override
   public void read(ChannelHandlerContext ctx) {

@@ -12,6 +12,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -84,6 +85,15 @@ class ClientConnectionTest {
 
     socket.runPendingTasks();
     assertThat(runs).hasValue(1);
+  }
+
+  /** A TLS connection has no other handler while it waits for the certificates and its turn. */
+  @Test
+  void resetBeforeAnyProtocolIsNotLeftToNettysLog() {
+    socket.pipeline().fireExceptionCaught(new IOException("Connection reset by peer"));
+
+    socket.checkException();
+    assertThat(socket.isOpen()).isFalse();
   }
 
   @Test
