@@ -44,7 +44,7 @@ class HostileRunTest {
         run(
             SmallestServer.command(),
             SmallestServer::startRestored,
-            "unread-ranges,unread-results,trailing-data,streams,"
+            "unread-ranges,unread-results,trailing-data,streams,reset-compressed,"
                 + "unread-watchers,large-writes,expensive-writes,"
                 + "too-expensive-writes");
 

@@ -211,6 +211,17 @@ interface LockContract extends Deployment {
   }
 
   @Test
+  default void delayedElementsAreDeliveredWhenTheyAreDue() throws Exception {
+    String name = newName();
+    DistributedQueue<String> queue = first().queue(name, String.class);
+    queue.put("tomorrow", Duration.ofDays(1));
+    first().runInTransaction(tx -> queue.within(tx).put("soon", Duration.ofSeconds(1)));
+
+    assertThat(second().queue(name, String.class).take()).isEqualTo("soon");
+    assertThat(queue.receive(BRIEFLY)).isNull();
+  }
+
+  @Test
   default void unacknowledgedDeliveryReturnsToQueue() throws Exception {
     String name = newName();
     DistributedQueue<String> queue = first().queue(name, String.class);

@@ -38,6 +38,8 @@ class NamespaceTest {
     assertThat(balsa.ids(name).next()).isOne();
     balsa.queue(name, Long.class).put(1L);
     assertThat(balsa.queue(name, Long.class).receive().attempt()).isOne();
+    balsa.queue(name, Long.class).put(2L, ofSeconds(2));
+    assertThat(balsa.queue(name, Long.class).receive().value()).isEqualTo(2);
     assertThat(balsa.lock(name).tryLock()).isTrue();
     assertThat(balsa.readWriteLock(name).writeLock().tryLock()).isTrue();
     assertThat(balsa.semaphore(name, 1).tryAcquire(1, ofSeconds(1))).isNotNull();
