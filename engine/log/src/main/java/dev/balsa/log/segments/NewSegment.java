@@ -27,6 +27,7 @@ public final class NewSegment {
   private final ByteBuffer piece = ByteBuffer.allocate(PAGE_BYTES);
   private final boolean used;
   private volatile int filled;
+  private boolean hasUnsyncedPages;
 
   private NewSegment(
       Disk disk, long id, long owner, int segmentBytes, Disk.File file, boolean used) {
@@ -90,6 +91,7 @@ public final class NewSegment {
         if (!used || !isUnwritten(length)) {
           unwritten.fill(piece.clear().limit(length), at);
           file.write(at, piece);
+          hasUnsyncedPages = true;
         }
         filled = at + length;
       }
@@ -110,9 +112,12 @@ public final class NewSegment {
     return true;
   }
 
-  /** Makes the filled part durable. */
+  /** Makes the filled part durable. A sync without data would still flush the disk's cache. */
   public void sync() throws IOException {
-    file.sync();
+    if (hasUnsyncedPages) {
+      file.sync();
+      hasUnsyncedPages = false;
+    }
   }
 
   /** Stamps whole sectors of content and writes them to the filled file, before it is completed. */

@@ -23,7 +23,7 @@ public final class NextSegment {
    * per byte written, twice the necessary rate.
    */
   /** Number of bytes written per sync. */
-  static final int CHUNK_BYTES = 1 << 20;
+  static final int CHUNK_BYTES = 256 << 10;
 
   /**
    * Preallocation starts when the open segment is 1/8 full, so that a small log occupies only one

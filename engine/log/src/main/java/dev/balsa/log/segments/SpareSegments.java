@@ -18,10 +18,11 @@ final class SpareSegments {
    * therefore either an unmodified old segment or has a name that recovery ignores.
    */
   /**
-   * Enough to cover the segments freed by one compaction and needed again soon; more would waste
-   * space.
+   * Covers the segments that one snapshot frees by default, which are needed again before the next.
+   * Its 64 MiB of entries fill more than four, because each batch is padded to a sector, and up to
+   * eight if each batch is one entry of 256 bytes.
    */
-  static final int COUNT_MAX = 4;
+  static final int COUNT_MAX = 8;
 
   private final Disk disk;
   private final int segmentBytes;

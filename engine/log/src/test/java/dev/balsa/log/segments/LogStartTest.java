@@ -141,7 +141,9 @@ class LogStartTest {
         }
       }
       assertThat(deleted).isEqualTo(before.subList(0, before.size() - 1));
-      assertThat(disk.list()).filteredOn(name -> SegmentHeader.idOfSpare(name) > 0).hasSize(4);
+      assertThat(disk.list())
+          .filteredOn(name -> SegmentHeader.idOfSpare(name) > 0)
+          .hasSize(SpareSegments.COUNT_MAX);
     }
   }
 
@@ -182,12 +184,13 @@ class LogStartTest {
           throw new DiskFullException("no space left on device");
         }
       });
-      for (long index = 401; index <= 407; index++) {
+      long last = 403 + SpareSegments.COUNT_MAX;
+      for (long index = 401; index <= last; index++) {
         log.append(null, List.of(command(index, 1, "y".repeat(1700))));
       }
       log.sync();
       assertThat(rejected).isTrue();
-      assertThat(log.durableIndex()).isEqualTo(407);
+      assertThat(log.durableIndex()).isEqualTo(last);
     }
   }
 

@@ -10,10 +10,12 @@ import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
+import dev.balsa.testing.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** Tests the recycling of old segment files. */
@@ -50,7 +52,7 @@ class SpareSegmentsTest {
       log.append(new HardState(1, 1), List.of());
       write(log, 6);
       discard(log);
-      assertThat(spares()).hasSize(4);
+      assertThat(spares()).hasSizeGreaterThanOrEqualTo(4);
       List<Operation> operations = new ArrayList<>();
       disk.listen(operations::add);
       write(log, 4);
@@ -65,6 +67,25 @@ class SpareSegmentsTest {
       for (long index = 7; index <= last; index++) {
         assertThat(log.read(index, 1)).hasSize(1);
       }
+    }
+  }
+
+  /** By default, the entries between two snapshots fill four to eight segments. */
+  @Test
+  void steadyLogCreatesNoSegment() throws IOException {
+    SplittableRandom random = new SplittableRandom(Seeds.FIRST);
+    try (SegmentedLog log = open()) {
+      log.append(new HardState(1, 1), List.of());
+      write(log, 8);
+      discard(log);
+      List<Operation> operations = new ArrayList<>();
+      for (int snapshots = 0; snapshots < 20; snapshots++) {
+        disk.listen(operations::add);
+        write(log, random.nextInt(4, 8));
+        disk.listen(operation -> {});
+        discard(log);
+      }
+      assertThat(operations).noneMatch(Operation.Create.class::isInstance);
     }
   }
 
