@@ -75,7 +75,7 @@ final class KeyCreation implements AutoCloseable {
     while (true) {
       try {
         if (pending == null) {
-          pending = Failures.naming(mirror.range().key(), this::send);
+          pending = Failures.naming(mirror.range().key(), () -> send(deadline));
         }
         return finish(pending, changed);
       } catch (RequestFailedException failure) {
@@ -96,7 +96,7 @@ final class KeyCreation implements AutoCloseable {
         && !pending.response.isCompletedExceptionally();
   }
 
-  private Attempt send() {
+  private Attempt send(Deadline deadline) {
     GrantedLease lease = context.lease().get();
     Bytes key = Bytes.utf8(mirror.range().key().utf8() + lease.nextName());
     PutRequest put = PutRequest.of(key, value).withLease(lease.id());
@@ -104,7 +104,7 @@ final class KeyCreation implements AutoCloseable {
         mirror.claimFirstRead()
             ? List.of(put, mirror.range().withLimit(READ_KEYS_MAX))
             : List.of(put);
-    return new Attempt(lease, key, context.requests().backend().write(guard.apply(create)));
+    return new Attempt(lease, key, mirror.create(guard.apply(create), deadline));
   }
 
   private @Nullable LeasedKey finish(Attempt attempt, Signal changed) {

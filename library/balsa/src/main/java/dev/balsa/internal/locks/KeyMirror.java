@@ -5,11 +5,14 @@ import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.backend.Watch;
 import dev.balsa.internal.backend.WatchListener;
+import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.responses.Response;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +84,20 @@ class KeyMirror implements AutoCloseable {
   /** Returns whether the copy needs the pair of a key. Called with the monitor held. */
   boolean keeps(Bytes key) {
     return true;
+  }
+
+  /** Sends the transaction that creates a key of this instance. */
+  CompletableFuture<Response> create(TxnRequest creation, Deadline deadline) {
+    return context.requests().backend().write(creation);
+  }
+
+  /** Sends the transaction that deletes the key of a hold, which has been detached. */
+  CompletableFuture<Response> release(TxnRequest deletion) {
+    return context.requests().backend().write(deletion);
+  }
+
+  final synchronized boolean hasOwnKeys() {
+    return !ownKeys.isEmpty();
   }
 
   /** Returns the pairs of the copy. The caller must hold the monitor, and not change them. */

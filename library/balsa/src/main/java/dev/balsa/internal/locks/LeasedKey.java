@@ -292,7 +292,9 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
     unwatch();
     closing.complete(true);
     try {
-      return wasHeld && deletion().awaitUninterruptibly().succeeded();
+      TxnRequest deletion = guarded(DeleteRangeRequest.of(key));
+      var response = context.requests().result(() -> mirror.release(deletion)).about(deletion);
+      return wasHeld && response.awaitUninterruptibly().as(TxnResponse.class).succeeded();
     } catch (RequestFailedException unanswered) {
       Retries.inBackground(context.requests(), lease::isValid, deletion()::await);
       return true;
@@ -344,8 +346,11 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   }
 
   final PendingResult<?, TxnResponse> ifExists(RequestOp write) {
-    return context.write(
-        new TxnRequest(List.of(exists()), List.of(write), List.of()), TxnResponse.class);
+    return context.write(guarded(write), TxnResponse.class);
+  }
+
+  private TxnRequest guarded(RequestOp write) {
+    return new TxnRequest(List.of(exists()), List.of(write), List.of());
   }
 
   @Override

@@ -2,14 +2,18 @@ package dev.balsa.internal.locks;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.backend.ReadMode;
+import dev.balsa.internal.threads.Deadline;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RangeRequest.SortOrder;
 import dev.balsa.kv.requests.RangeRequest.SortTarget;
+import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.Response;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,12 +48,14 @@ final class WaitQueue extends KeyMirror {
   private final Bytes permitsKey;
   private final SequencedMap<Bytes, KeyValue> admitted = new LinkedHashMap<>();
   private final SequencedMap<Bytes, KeyValue> waiting = new LinkedHashMap<>();
+  private final DeferredWaiters deferred;
   private long admittedWeight;
 
   private WaitQueue(RecipeContext context, Kind kind, Bytes prefix) {
     super(context, RangeRequest.prefix(prefix));
     this.kind = kind;
     this.permitsKey = permitsKey(prefix);
+    this.deferred = new DeferredWaiters(context.requests().backend());
   }
 
   /** Returns the instance's queue for a prefix. The caller must close it. */
@@ -91,6 +97,22 @@ final class WaitQueue extends KeyMirror {
         yield total == null ? 0 : permits(total);
       }
     };
+  }
+
+  @Override
+  CompletableFuture<Response> create(TxnRequest creation, Deadline deadline) {
+    // The monitor keeps the last key from being released between the check and the deferral.
+    synchronized (this) {
+      if (kind == Kind.EXCLUSIVE && hasOwnKeys() && deferred.accepts(creation, deadline)) {
+        return deferred.add(creation);
+      }
+    }
+    return super.create(creation, deadline);
+  }
+
+  @Override
+  CompletableFuture<Response> release(TxnRequest deletion) {
+    return deferred.release(deletion);
   }
 
   @Override

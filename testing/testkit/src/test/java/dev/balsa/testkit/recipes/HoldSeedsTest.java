@@ -1,9 +1,12 @@
 package dev.balsa.testkit.recipes;
 
 import static java.time.Duration.ofSeconds;
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.BalsaMember;
+import dev.balsa.exception.BalsaException;
+import dev.balsa.kv.history.Change;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.DistributedQueue;
@@ -18,6 +21,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -76,6 +81,44 @@ class HoldSeedsTest {
     try (RecipeRun run = new RecipeRun(seed)) {
       Holders holders = new Holders(1);
       run.play(program -> holders.work(program, acquire(run, program.balsa.lock("l")), 1));
+    }
+  }
+
+  /** Several threads of a process take turns quickly, so that releases carry new waiters. */
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void busyLock(long seed) {
+    try (RecipeRun run = new RecipeRun(seed)) {
+      Holders holders = new Holders(1);
+      run.play(program -> {
+        Callable<Boolean> burst =
+            () -> {
+              for (int i = 0; i < 3; i++) {
+                try (Hold hold = acquire(run, program.balsa.lock("l"))) {
+                  if (hold != null) {
+                    holders.add(program, hold, 1);
+                    if (run.random.nextInt(50) == 0) {
+                      program.work();
+                    }
+                  }
+                }
+              }
+              return true;
+            };
+        var other = program.balsa.async(burst);
+        burst.call();
+        Throwable failure = other.handle((done, thrown) -> thrown).join();
+        run.check(failure == null || failure instanceof BalsaException, "other thread: " + failure);
+      });
+      List<Change> changes = DataSeedsTest.history(run, "/lock/l/").toList();
+      Set<Long> releases =
+          changes.stream()
+              .filter(each -> each.after() == null)
+              .map(Change::revision)
+              .collect(toSet());
+      assertThat(changes)
+          .as("a release has carried a waiter")
+          .anyMatch(each -> each.after() != null && releases.contains(each.revision()));
     }
   }
 

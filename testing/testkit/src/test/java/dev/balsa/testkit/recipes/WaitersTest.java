@@ -2,10 +2,12 @@ package dev.balsa.testkit.recipes;
 
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Balsa;
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.LockLostException;
 import dev.balsa.internal.data.MapRecipe;
 import dev.balsa.internal.locks.BarrierRecipe;
 import dev.balsa.internal.locks.ElectionRecipe;
@@ -23,6 +25,8 @@ import dev.balsa.internal.remote.RemoteBalsa;
 import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Hold;
@@ -33,6 +37,7 @@ import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import dev.balsa.testkit.recipes.MeteredBackend.Work;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -135,6 +140,72 @@ class WaitersTest {
       assertThat(work).containsEntry(Work.REQUESTS, 2L).containsEntry(Work.WATCHES, 1L);
       assertThat(instance.meter.openWatches).isZero();
     }
+  }
+
+  @Test
+  void busyLockTakesAboutOneRequestPerHandover() {
+    List<Long> tokens = new ArrayList<>();
+    List<CompletableFuture<?>> threads = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      Instance instance = instances.get(i % instances.size());
+      threads.add(
+          instance.client.async(() -> {
+            while (tokens.size() < 100) {
+              try (Hold hold = lock(instance.context).acquire()) {
+                tokens.add(hold.token());
+              }
+            }
+            return true;
+          }));
+    }
+    threads.forEach(CompletableFuture::join);
+
+    assertThat(tokens).isSorted().doesNotHaveDuplicates();
+    assertThat(work.get(Work.REQUESTS)).isLessThan(tokens.size() * 5L / 4);
+  }
+
+  /** Returns the hold of an instance that has just released the lock, and defers new waiters. */
+  private Hold holdBusyLock(Instance instance) throws InterruptedException {
+    Hold first = lock(instance.context).acquire();
+    CompletableFuture<Hold> second = instance.client.async(lock(instance.context)::acquire);
+    cluster.advance(ofSeconds(1));
+    first.close();
+    return second.join();
+  }
+
+  @Test
+  void deferredWaiterKeepsItsPlaceBehindALongHold() throws Exception {
+    Instance own = instances.getFirst();
+    Instance other = instances.getLast();
+    Hold hold = holdBusyLock(own);
+    CompletableFuture<Hold> deferred = own.client.async(lock(own.context)::acquire);
+    cluster.advance(Duration.ofMillis(100));
+    CompletableFuture<Hold> later = other.client.async(lock(other.context)::acquire);
+    cluster.advance(ofSeconds(1));
+
+    hold.close();
+
+    assertThat(deferred).succeedsWithin(ofSeconds(1));
+    assertThat(later).isNotDone();
+  }
+
+  @Test
+  void releaseReportsALossAlthoughTheDeferredWaiterIsRejected() throws Exception {
+    Instance instance = instances.getFirst();
+    Hold hold = holdBusyLock(instance);
+    CompletableFuture<Hold> deferred = instance.client.async(lock(instance.context)::acquire);
+    instance.meter.dropEvents();
+    var member = (EmbeddedMember) cluster.member(1);
+    long lease = member.store().range(RangeRequest.prefix(PREFIX)).kvs().getFirst().lease();
+    var unused = ((RemoteBalsa) instance.client).backend().write(new LeaseRevokeRequest(lease));
+    cluster.advance(Duration.ofMillis(1));
+
+    assertThatThrownBy(hold::close).isInstanceOf(LockLostException.class);
+
+    instance.meter.reportGap();
+    cluster.advance(ofSeconds(1));
+    instance.meter.reportGap();
+    assertThat(deferred).succeedsWithin(ofSeconds(5));
   }
 
   @Test
