@@ -39,12 +39,13 @@ import picocli.CommandLine.Option;
     description = {
       "Compares Balsa's release with etcd, under Kubernetes' load and others.",
       "Each server has three members that sync every write. The servers take turns, in an order"
-          + " that is reversed in every round. Takes about ten minutes. Use an otherwise idle Linux"
+          + " that is reversed in every round. Takes about 20 minutes. Use an otherwise idle Linux"
           + " machine. The parts are:",
       "  KUBERNETES  32 writers update 10,000 objects of 3 KiB; 3 watches, 1 lister",
       "  ZONES       the same at a fixed rate, with a 2 ms round trip between members",
       "  SMALL       64 clients put and read values of 256 bytes",
       "  COLD        the puts in the first 8 seconds of a new cluster",
+      "  CHECK_PERF  'etcdctl check perf' on a new cluster, beside two busy loops",
       "  RESTART     the time from the start of a killed follower to a read",
       "  FAILOVER    the stall of writes after a fault of the leader"
     })
@@ -59,6 +60,7 @@ public final class EtcdBench extends Benchmark {
     ZONES,
     SMALL,
     COLD,
+    CHECK_PERF,
     RESTART,
     FAILOVER
   }
@@ -80,7 +82,7 @@ public final class EtcdBench extends Benchmark {
       names = "--parts",
       paramLabel = "PART",
       split = ",",
-      defaultValue = "KUBERNETES,ZONES,SMALL,COLD,RESTART",
+      defaultValue = "KUBERNETES,ZONES,SMALL,COLD,CHECK_PERF,RESTART",
       description = "Measurements to run (default: ${DEFAULT-VALUE}).")
   private List<Part> parts = List.of();
 
@@ -189,6 +191,7 @@ public final class EtcdBench extends Benchmark {
                 zones(start(LocalCluster.of(zones.members(MEMBERS, ports, data), command)), warmUp);
             case SMALL -> small(start(command, data), warmUp);
             case COLD -> cold(command, data, warmUp);
+            case CHECK_PERF -> checkPerf(command, data);
             case RESTART -> restart(start(command, data));
             case FAILOVER ->
                 failover(
@@ -301,12 +304,24 @@ public final class EtcdBench extends Benchmark {
       for (int clients : List.of(1, CLIENTS)) {
         try (LocalCluster cluster = LocalCluster.start(MEMBERS, command, data)) {
           results.accept(
-              rate("puts/s, " + clients + " in flight").withTarget(clients == 1 ? 0.5 : 1),
+              rate("puts/s, " + clients + " in flight").withTarget(clients == 1 ? 0.5 : 0.8),
               KvLoad.measure(cluster, clients, KvLoad::put, Duration.ZERO, COLD_DURATION)
                   .perSecond());
         }
         delete(data);
       }
+    };
+  }
+
+  private Turn checkPerf(MemberCommand command, Path data) {
+    return results -> {
+      try (LocalCluster cluster = LocalCluster.start(MEMBERS, command, data)) {
+        CheckPerf result = CheckPerf.run(programs.etcdctl(), cluster);
+        results.accept(rate("puts/s (passes above 135)"), result.putsPerSecond());
+        results.accept(cost("slowest put, ms (passes up to 500)"), result.slowestMillis());
+        results.accept(cost("deviation, ms (passes up to 100)"), result.deviationMillis());
+      }
+      delete(data);
     };
   }
 

@@ -2,6 +2,7 @@ package dev.balsa.bench.etcd;
 
 import dev.balsa.bench.framework.Benchmark;
 import dev.balsa.faults.MemberCommand;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -48,6 +49,11 @@ final class Programs {
       servers.add(new Server(name, balsa(i, List.of())));
     }
     return servers;
+  }
+
+  /** Returns the etcdctl executable that is beside etcd's. */
+  String etcdctl() {
+    return Path.of(etcd).resolveSibling("etcdctl").toString();
   }
 
   /** Returns the command of an etcd member with additional flags. */

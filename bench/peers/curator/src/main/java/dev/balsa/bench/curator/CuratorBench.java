@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
       "Compares Balsa's lock and counter with those of Curator on ZooKeeper.",
       "Each system has three servers that sync every write, and three clients whose threads contend"
           + " for one lock or one counter. The table shows the median results and the median"
-          + " per-round ratios. Takes about two minutes. Use an otherwise idle machine."
+          + " per-round ratios. Takes about three minutes. Use an otherwise idle machine."
     })
 public final class CuratorBench extends Benchmark {
   @Option(
@@ -95,7 +95,8 @@ public final class CuratorBench extends Benchmark {
                 series.deployment.clients(),
                 threads,
                 series.workload.name() + round,
-                ofSeconds(round == 0 ? warmUpSeconds : seconds));
+                ofSeconds(
+                    round > 0 || series.workload.isVariantOfLock() ? seconds : warmUpSeconds));
         if (round > 0) {
           series.rates.add(round, rate);
         }
@@ -109,10 +110,11 @@ public final class CuratorBench extends Benchmark {
             .filter(each -> each.workload == series.workload && each.system == Kind.CURATOR)
             .findFirst()
             .orElseThrow();
+    int threadsPerClient = series.workload == Workload.LOCK_OF_SINGLE_THREADS ? 1 : threads;
     return new Row()
         .add("workload", "workload", series.workload.title)
         .add("system", "system", series.system.title)
-        .add("threads", "threads", threads * Deployment.SIZE)
+        .add("threads", "threads", threadsPerClient * Deployment.SIZE)
         .add("perSecond", "per second", series.rates.median(), 0)
         .add("min", "min", series.rates.min(), 0)
         .add("max", "max", series.rates.max(), 0)

@@ -86,20 +86,21 @@ final class Deployment implements AutoCloseable {
 
   private static String zooKeeperConfig(LocalMember member) {
     return """
-        forceSync=yes
-        tickTime=2000
-        initLimit=10
-        syncLimit=5
-        admin.enableServer=false
-        clientPortAddress=127.0.0.1
-        clientPort=%d
-        dataDir=%s
-        """
+    forceSync=yes
+    tickTime=2000
+    initLimit=10
+    syncLimit=5
+    admin.enableServer=false
+    clientPortAddress=127.0.0.1
+    clientPort=%d
+    dataDir=%s
+    """
         .formatted(member.clientPort(), member.dataDirectory().toAbsolutePath());
   }
 
   private void startBalsaServers(Path directory) throws IOException, InterruptedException {
-    List<String> program = List.of(Benchmark.CHECKOUT.resolve("balsa").toString(), "etcd");
+    Path release = Benchmark.CHECKOUT.resolve("target/bench-release/balsa");
+    List<String> program = List.of(release.toString(), "etcd");
     LocalCluster cluster = LocalCluster.start(SIZE, MemberCommand.etcd(program), directory);
     servers = cluster;
     for (LocalMember member : cluster.members()) {

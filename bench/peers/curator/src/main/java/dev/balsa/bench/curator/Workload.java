@@ -16,31 +16,48 @@ import java.util.function.Function;
 /** Threads that contend for one lock or one counter. A wrong result fails the measurement. */
 enum Workload {
   /** Counts the grants to another thread than the previous holder. */
-  LOCK("lock handovers") {
+  LOCK("lock handovers, three clients") {
     @Override
     double measure(List<Client> clients, int threads, String name, Duration time) throws Exception {
       var holders = new AtomicInteger();
       var overlapped = new AtomicBoolean();
       var lastHolder = new AtomicLong();
       var handovers = new AtomicLong();
-      Runnable criticalSection = () -> {
-        if (holders.incrementAndGet() > 1) {
-          overlapped.set(true);
-        }
-        long self = Thread.currentThread().threadId();
-        if (lastHolder.getAndSet(self) != self) {
-          handovers.incrementAndGet();
-        }
-        for (long start = System.nanoTime(); System.nanoTime() - start < HOLD_NANOS; ) {
-          Thread.onSpinWait();
-        }
-        holders.decrementAndGet();
-      };
+      Runnable criticalSection =
+          () -> {
+            if (holders.incrementAndGet() > 1) {
+              overlapped.set(true);
+            }
+            long self = Thread.currentThread().threadId();
+            if (lastHolder.getAndSet(self) != self) {
+              handovers.incrementAndGet();
+            }
+            for (long start = System.nanoTime(); System.nanoTime() - start < HOLD_NANOS; ) {
+              Thread.onSpinWait();
+            }
+            holders.decrementAndGet();
+          };
       double seconds = repeat(clients, threads, time, each -> each.locked(name, criticalSection));
       if (overlapped.get()) {
         throw new IllegalStateException("two threads held the lock at the same time");
       }
       return handovers.get() / seconds;
+    }
+  },
+
+  /** The same number of threads in one client. */
+  LOCK_IN_ONE_CLIENT("lock handovers, one client") {
+    @Override
+    double measure(List<Client> clients, int threads, String name, Duration time) throws Exception {
+      return LOCK.measure(clients.subList(0, 1), threads * clients.size(), name, time);
+    }
+  },
+
+  /** Clients that have only one waiter each, like single-threaded processes. */
+  LOCK_OF_SINGLE_THREADS("lock handovers, one thread in each client") {
+    @Override
+    double measure(List<Client> clients, int threads, String name, Duration time) throws Exception {
+      return LOCK.measure(clients, 1, name, time);
     }
   },
 
@@ -51,16 +68,20 @@ enum Workload {
       var values = new BitSet();
       var count = new AtomicLong();
       double seconds =
-          repeat(clients, threads, time, client -> {
-            Callable<Long> increment = client.increment(name);
-            return () -> {
-              int value = Math.toIntExact(increment.call());
-              synchronized (values) {
-                values.set(value);
-              }
-              return count.incrementAndGet();
-            };
-          });
+          repeat(
+              clients,
+              threads,
+              time,
+              client -> {
+                Callable<Long> increment = client.increment(name);
+                return () -> {
+                  int value = Math.toIntExact(increment.call());
+                  synchronized (values) {
+                    values.set(value);
+                  }
+                  return count.incrementAndGet();
+                };
+              });
       long stored = clients.getFirst().increment(name).call() - 1;
       if (stored != count.get() || values.nextClearBit(1) != stored + 1) {
         throw new IllegalStateException(
@@ -78,6 +99,11 @@ enum Workload {
 
   Workload(String title) {
     this.title = title;
+  }
+
+  /** Returns whether the warm-up of {@link #LOCK} also covers this workload. */
+  boolean isVariantOfLock() {
+    return this == LOCK_IN_ONE_CLIENT || this == LOCK_OF_SINGLE_THREADS;
   }
 
   /**
@@ -98,12 +124,13 @@ enum Workload {
       List<Future<?>> running = new ArrayList<>();
       for (int i = 0; i < threads * clients.size(); i++) {
         Callable<?> task = tasks.apply(clients.get(i % clients.size()));
-        running.add(pool.submit(() -> {
-          while (System.nanoTime() - start < time.toNanos()) {
-            task.call();
-          }
-          return task;
-        }));
+        running.add(
+            pool.submit(() -> {
+              while (System.nanoTime() - start < time.toNanos()) {
+                task.call();
+              }
+              return task;
+            }));
       }
       for (Future<?> each : running) {
         each.get();
