@@ -31,8 +31,13 @@ class HistoryModelTest {
   private final Model model = new Model();
   private final RecentCounts recent = new RecentCounts();
 
+  @Test
+  void oneHistory() throws IOException {
+    changesLeasesAndPastRevisionsMatchModel(1);
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @ValueSource(longs = {2, 3})
   @FaultsTest
   void changesLeasesAndPastRevisionsMatchModel(long seed) throws IOException {
     Random random = new Random(seed);

@@ -38,8 +38,13 @@ class PastRevisionTest {
   private final NavigableMap<Long, NavigableMap<Bytes, Bytes>> copies = new TreeMap<>();
   private final RecentCounts counts = new RecentCounts();
 
+  @Test
+  void oneShortHistory() {
+    readsMatchCopiesAndCostTheSameWithTables(1, 900, 5, 64);
+  }
+
   @ParameterizedTest
-  @CsvSource({"1, 900, 5, 64", "2, 1500, 40, 64", "3, 10000, 1000, 256"})
+  @CsvSource({"2, 1500, 40, 64", "3, 10000, 1000, 256"})
   @FaultsTest
   void readsMatchCopiesAndCostTheSameWithTables(
       long seed, int steps, int spillChanges, int blockBytes) {

@@ -11,7 +11,9 @@ import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.table.MemoryFiles;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.kv.watch.WatchRequest.Option;
+import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,8 +38,9 @@ class WatchModelTest {
 
   @Test
   @FaultsTest
+  @QuickTest
   void everyMessageIsExactlyTheNextPartOfTheHistory() throws IOException {
-    for (int seed = 0; seed < 400; seed++) {
+    for (int seed = 0; seed < Effort.choose(30, 400, 400); seed++) {
       try {
         new Run(seed).run();
       } catch (AssertionError | RuntimeException failure) {

@@ -14,6 +14,7 @@ import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.simulator.plan.Fault;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.Seeds;
 import java.util.EnumMap;
 import java.util.List;
@@ -50,12 +51,13 @@ class ServerSeedsTest {
           Fault.SLOW_APPLY);
 
   static LongStream seeds() {
-    return Seeds.take(Effort.choose(3, 8, 1_000));
+    return Seeds.take(Effort.choose(1, 8, 1_000));
   }
 
   @ParameterizedTest
   @ValueSource(longs = 8468364270021L) // A watch with prev_kv starts at the compaction revision.
   @MethodSource("seeds")
+  @QuickTest
   void clusterBehavesLikeOneServer(long seed) {
     try (SimulatedServers cluster = cluster(seed)) {
       run(cluster);

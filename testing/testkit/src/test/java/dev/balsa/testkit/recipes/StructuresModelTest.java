@@ -1,0 +1,314 @@
+package dev.balsa.testkit.recipes;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.Balsa;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.requests.KeyLayout;
+import dev.balsa.kv.Store;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.recipes.DistributedCounter;
+import dev.balsa.recipes.DistributedDeque;
+import dev.balsa.recipes.DistributedMap;
+import dev.balsa.recipes.DistributedQueue;
+import dev.balsa.recipes.DistributedSet;
+import dev.balsa.recipes.DistributedValue;
+import dev.balsa.recipes.MapChange;
+import dev.balsa.recipes.Transaction;
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
+import dev.balsa.testing.Seeds;
+import dev.balsa.testkit.SeededClusters;
+import dev.balsa.testkit.TestCluster;
+import dev.balsa.testkit.recipes.StructureCalls.Call;
+import dev.balsa.testkit.recipes.StructureCalls.Place;
+import dev.balsa.testkit.recipes.StructureCalls.Structures;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Compares the data structures with a {@link StructuresModel}. In each round, two members, a client
+ * and a client of etcd take one step each, at the same time. A step is a call or a transaction. In
+ * some order, the steps must give the same results on the model, the same changes to every
+ * listener, and the same contents and times to live afterward. The model has no transactions: it
+ * makes their calls one after another.
+ */
+@FaultsTest
+@QuickTest
+class StructuresModelTest {
+  /** All structures have this name, so that overlapping keys would show. */
+  private static final String NAME = "x";
+
+  private static final int ROUNDS = Effort.choose(60, 200, 400);
+
+  /** A transaction that counts the elements reads them all, and may read only 127 keys. */
+  private static final int ELEMENTS_MAX = 40;
+
+  /** The methods that wait or are stale, which other tests cover. */
+  private static final Set<String> NOT_MODELED =
+      Set.of("register", "follow", "listen", "near", "take", "receive");
+
+  /** What one instance does in a round. The body of an aborted transaction throws at its end. */
+  private record Step(List<Call> calls, boolean isTransaction, boolean aborts) {
+    @Override
+    public String toString() {
+      String kind = aborts ? "aborted transaction" : isTransaction ? "transaction" : "call";
+      return calls.stream().map(each -> "\n    " + each.name()).collect(joining("", kind, ""));
+    }
+  }
+
+  private record Outcome(Step step, List<String> results) {}
+
+  private final Set<Method> called = new HashSet<>();
+  private SplittableRandom random = new SplittableRandom(0);
+
+  static LongStream seeds() {
+    return Seeds.take(Effort.choose(1, 3, 200));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void concurrentStepsEqualTheirCallsOneAfterAnother(long seed) {
+    random = new SplittableRandom(seed);
+    try (TestCluster cluster = SeededClusters.start(3, seed)) {
+      List<Balsa> instances =
+          List.of(cluster.member(1), cluster.member(2), cluster.client(), cluster.etcdClient());
+      List<List<MapChange<String, Long>>> heard = new ArrayList<>();
+      for (Balsa instance : instances) {
+        heard.add(new ArrayList<>());
+        var unused = instance.map(NAME, Long.class).listen(heard.getLast()::add);
+      }
+      StructuresModel model = new StructuresModel();
+      for (int round = 0; round < ROUNDS; round++) {
+        // Steps conflict only if they use the same structure.
+        String focus = any(List.of("", "", "map", "map", "deque", "counter", "queue"));
+        List<CompletableFuture<Outcome>> running = new ArrayList<>();
+        for (Balsa instance : instances) {
+          Step step = drawStep(focus);
+          running.add(instance.async(() -> take(instance, step)));
+        }
+        List<Outcome> outcomes = running.stream().map(CompletableFuture::join).toList();
+        cluster.advance(Duration.ofMillis(100));
+        StructuresModel found = read(any(instances), ((EmbeddedMember) cluster.member(1)).store());
+
+        assertThat(heard).as("round %s", round).containsOnly(heard.getFirst());
+        List<List<String>> changes = byRevision(heard.getFirst());
+        assertThat(hasOrder(model, outcomes, changes, found))
+            .withFailMessage(
+                "-Dbalsa.seed=%s, round %s: no order explains%n%s%nchanges: %s%nbefore: %s%nafter: %s",
+                seed, round, outcomes, changes, model, found)
+            .isTrue();
+        heard.forEach(List::clear);
+        model = found;
+        if (model.deque.size() + model.queue.size() + model.delayedElements > ELEMENTS_MAX) {
+          structures(instances.getFirst()).deque().clear();
+          structures(instances.getFirst()).queue().clear();
+          model.deque.clear();
+          model.queue.clear();
+          model.delayedElements = 0;
+        }
+      }
+    }
+  }
+
+  @Test
+  void everyMethodIsModeled() throws InterruptedException {
+    try (TestCluster cluster = new TestCluster(1, 1)) {
+      Balsa balsa = cluster.member(1);
+      for (Call call : StructureCalls.draw(random)) {
+        take(balsa, new Step(List.of(call), call.place() != Place.ALONE, false));
+      }
+    }
+    assertThat(
+            Arrays.stream(Structures.class.getRecordComponents())
+                .flatMap(structure -> Stream.of(structure.getType().getMethods()))
+                .filter(method -> !NOT_MODELED.contains(method.getName()))
+                .filter(method -> !called.contains(method)))
+        .isEmpty();
+  }
+
+  private <T> T any(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  private Step drawStep(String focus) {
+    boolean isTransaction = random.nextBoolean();
+    Place excluded = isTransaction ? Place.ALONE : Place.IN_TRANSACTION;
+    List<Call> calls = new ArrayList<>();
+    for (int left = isTransaction ? random.nextInt(1, 7) : 1; left > 0; left--) {
+      calls.add(
+          any(
+              StructureCalls.draw(random).stream()
+                  .filter(each -> each.place() != excluded && each.name().contains(focus))
+                  // Clearing is rarer than the other calls, so that the structures fill up.
+                  .filter(each -> !each.name().contains("clear") || random.nextInt(3) == 0)
+                  .toList()));
+    }
+    return new Step(calls, isTransaction, isTransaction && random.nextInt(10) == 0);
+  }
+
+  private Outcome take(Balsa balsa, Step step) {
+    Structures structures = structures(balsa);
+    List<String> results = new ArrayList<>();
+    try {
+      if (step.isTransaction) {
+        balsa.runInTransaction(tx -> make(step, within(tx, structures), results));
+      } else {
+        make(step, structures, results);
+      }
+    } catch (CancellationException aborted) {
+      assertThat(step.aborts).isTrue();
+    }
+    return new Outcome(step, results);
+  }
+
+  private static void make(Step step, Structures structures, List<String> results) {
+    results.clear();
+    for (Call call : step.calls) {
+      try {
+        results.add(String.valueOf(call.real().call(structures)));
+      } catch (InterruptedException e) {
+        throw new AssertionError(e);
+      }
+    }
+    if (step.aborts) {
+      throw new CancellationException();
+    }
+  }
+
+  /** Returns whether the steps, in some order, lead from one model to the other. */
+  private static boolean hasOrder(
+      StructuresModel before,
+      List<Outcome> outcomes,
+      List<List<String>> changes,
+      StructuresModel found) {
+    if (outcomes.isEmpty()) {
+      return changes.isEmpty() && before.toString().equals(found.toString());
+    }
+    for (int i = 0; i < outcomes.size(); i++) {
+      List<Outcome> others = new ArrayList<>(outcomes);
+      Outcome first = others.remove(i);
+      StructuresModel draft = before.copy();
+      List<String> results = new ArrayList<>();
+      first.step.calls.forEach(call -> results.add(String.valueOf(call.model().apply(draft))));
+      StructuresModel after = first.step.aborts ? before.copy() : draft;
+      List<String> own = after.changesSince(before);
+      List<List<String>> later = new ArrayList<>(changes);
+      boolean wasHeard = own.isEmpty() || (!later.isEmpty() && later.removeFirst().equals(own));
+      if (results.equals(first.results) && wasHeard && hasOrder(after, others, later, found)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Groups changes by revision, and sorts each group by key. */
+  private static List<List<String>> byRevision(List<MapChange<String, Long>> changes) {
+    assertThat(changes).extracting(MapChange::revision).isSorted();
+    Map<Long, Map<String, String>> revisions = new TreeMap<>();
+    for (MapChange<String, Long> change : changes) {
+      Map<String, String> group =
+          revisions.computeIfAbsent(change.revision(), r -> new TreeMap<>());
+      String earlier =
+          switch (change) {
+            case MapChange.Put<String, Long> put ->
+                group.put(put.key(), StructuresModel.change(put.key(), put.before(), put.value()));
+            case MapChange.Remove<String, Long> remove ->
+                group.put(
+                    remove.key(), StructuresModel.change(remove.key(), remove.before(), null));
+            case MapChange.Gap<String, Long> gap -> throw new AssertionError(gap);
+          };
+      assertThat(earlier).as("another change of the key in %s", change).isNull();
+    }
+    return revisions.values().stream().map(group -> List.copyOf(group.values())).toList();
+  }
+
+  private StructuresModel read(Balsa balsa, Store store) {
+    Structures real = structures(balsa);
+    StructuresModel found = new StructuresModel();
+    found.map.putAll(real.map().all());
+    found.set.addAll(real.set().all());
+    found.deque.addAll(real.deque().all());
+    real.queue().asBlockingQueue().forEach(found.queue::add);
+    found.delayedElements = (int) real.queue().size() - found.queue.size();
+    found.value = real.value().get();
+    found.counter = real.counter().get();
+    for (KeyValue pair : store.range(RangeRequest.prefix(KeyLayout.map(NAME))).kvs()) {
+      long seconds =
+          pair.lease() == 0
+              ? 0
+              : Objects.requireNonNull(store.view().leases().get(pair.lease())).ttlSeconds();
+      found.hoursToLive.put(
+          pair.key().utf8().substring(KeyLayout.map(NAME).length()), (int) (seconds / 3600));
+    }
+    return found;
+  }
+
+  private Structures structures(Balsa balsa) {
+    return recorded(
+        new Structures(
+            balsa.map(NAME, Long.class),
+            balsa.value(NAME, Long.class),
+            balsa.counter(NAME),
+            balsa.set(NAME, String.class),
+            balsa.deque(NAME, Long.class),
+            balsa.queue(NAME, Long.class)));
+  }
+
+  private Structures within(Transaction tx, Structures outer) {
+    return recorded(
+        new Structures(
+            outer.map().within(tx),
+            outer.value().within(tx),
+            outer.counter().within(tx),
+            outer.set().within(tx),
+            outer.deque().within(tx),
+            outer.queue().within(tx)));
+  }
+
+  @SuppressWarnings("unchecked") // A proxy has the type arguments of its target.
+  private Structures recorded(Structures real) {
+    return new Structures(
+        recorded(DistributedMap.class, real.map()),
+        recorded(DistributedValue.class, real.value()),
+        recorded(DistributedCounter.class, real.counter()),
+        recorded(DistributedSet.class, real.set()),
+        recorded(DistributedDeque.class, real.deque()),
+        recorded(DistributedQueue.class, real.queue()));
+  }
+
+  private <T> T recorded(Class<T> type, T target) {
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          called.add(method);
+          try {
+            return method.invoke(target, arguments);
+          } catch (InvocationTargetException thrown) {
+            throw thrown.getCause();
+          }
+        };
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+}
