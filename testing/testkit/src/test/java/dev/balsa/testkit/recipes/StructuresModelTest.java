@@ -42,6 +42,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -65,6 +67,9 @@ class StructuresModelTest {
 
   /** A transaction that counts the elements reads them all, and may read only 127 keys. */
   private static final int ELEMENTS_MAX = 40;
+
+  private static final Predicate<String> CLEARS =
+      Pattern.compile("^(map|set|deque|queue)\\.clear").asPredicate();
 
   /** The methods that wait or are stale, which other tests cover. */
   private static final Set<String> NOT_MODELED =
@@ -162,8 +167,8 @@ class StructuresModelTest {
           any(
               StructureCalls.draw(random).stream()
                   .filter(each -> each.place() != excluded && each.name().contains(focus))
-                  // Clearing is rarer than the other calls, so that the structures fill up.
-                  .filter(each -> !each.name().contains("clear") || random.nextInt(3) == 0)
+                  // Collections are seldom cleared, so that they fill up.
+                  .filter(each -> !CLEARS.test(each.name()) || random.nextInt(3) == 0)
                   .toList()));
     }
     return new Step(calls, isTransaction, isTransaction && random.nextInt(10) == 0);
