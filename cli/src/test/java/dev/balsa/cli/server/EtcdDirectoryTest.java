@@ -42,7 +42,12 @@ class EtcdDirectoryTest {
 
   @BeforeEach
   void unpack() throws IOException {
-    try (var zip = new ZipInputStream(getClass().getResourceAsStream("etcd-3.7.4.zip"))) {
+    unpack(root);
+  }
+
+  static void unpack(Path root) throws IOException {
+    try (var zip =
+        new ZipInputStream(EtcdDirectoryTest.class.getResourceAsStream("etcd-3.7.4.zip"))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         Path file = root.resolve(entry.getName());
         Files.createDirectories(file.getParent());

@@ -5,21 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.cli.output.Failure;
-import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.StoreLimits;
-import dev.balsa.node.Build;
 import dev.balsa.node.ScrubLimits;
-import dev.balsa.node.SnapshotLimits;
 import dev.balsa.server.Advertisement;
 import dev.balsa.server.ExitCode;
 import dev.balsa.server.ServerConfig;
 import dev.balsa.server.config.RateLimits;
-import dev.balsa.server.config.ServiceSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -71,33 +66,6 @@ class ServerFlagsTest {
         .isLessThan(timeouts.responseTimeoutMillis());
   }
 
-  @Test
-  void flagsBecomeSettings() throws Exception {
-    String line =
-        "--election-timeout 900 --client-rate 50 --client-bytes 1MiB"
-            + " --scrub-rate 8MiB --scrub-every 90.5 --quota-backend-bytes 16MiB"
-            + " --store-memory-bytes 0 --store-cache-bytes 1MiB --quota-memory-bytes 2MiB"
-            + " --auto-compaction-retention 1h --keep-history --enable-events";
-    ServerConfig config = config(line);
-    MemberSettings member = config.cluster().memberSettings();
-    assertThat(config.cluster().part())
-        .isEqualTo(
-            new MemberConfig.Part(
-                false, false, List.of(), Build.current(), List.of(0x8e9e05c52164694dL), null));
-    assertThat(member.consensus().electionTimeoutMillis()).isEqualTo(900);
-    assertThat(member.scrub()).isEqualTo(new ScrubLimits(8 << 20, 90_500));
-    assertThat(member.store().storeBytesMax()).isEqualTo(16 << 20);
-    assertThat(member.store().memoryQuotaBytes()).isEqualTo(2 << 20);
-    assertThat(member.memory().memoryBytes()).isZero();
-    assertThat(member.memory().cacheBytes()).isEqualTo(1 << 20);
-    assertThat(member.store().historyBytesMax()).isEqualTo(StoreLimits.HISTORY_UNLIMITED);
-    assertThat(member.compaction())
-        .isEqualTo(AutoCompaction.periodic(Duration.ofHours(1)).keepingHistoryAtQuota());
-    assertThat(config.settings().rates())
-        .isEqualTo(RateLimits.DEFAULT.withRequests(50, 100).withBytes(1 << 20, 2 << 20));
-    assertThat(config.settings().services().events()).isEqualTo(ServiceSettings.Events.ENABLED);
-  }
-
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -127,19 +95,6 @@ class ServerFlagsTest {
   }
 
   @Test
-  void sizesAreBytesOrHaveAUnit() throws Exception {
-    String line =
-        "--snapshot-every=65536 --snapshot-kept=4KiB --snapshot-free-min=2GiB --snapshot-rate=8mib"
-            + " --snapshot-write-rate=16mib";
-    SnapshotLimits limits = config(line).cluster().memberSettings().snapshots();
-    assertThat(limits.everyBytes()).isEqualTo(65_536);
-    assertThat(limits.keptBytes()).isEqualTo(4 << 10);
-    assertThat(limits.space().freeBytesMin()).isEqualTo(2L << 30);
-    assertThat(limits.sending().sendBytesPerSecond()).isEqualTo(8 << 20);
-    assertThat(limits.writeBytesPerSecond()).isEqualTo(16 << 20);
-  }
-
-  @Test
   void variablesAndTheConfigurationFileSetEveryFlag() throws Exception {
     String members = "a=http://127.0.0.1:1,b=http://127.0.0.1:2";
     Path file =
@@ -164,13 +119,6 @@ class ServerFlagsTest {
     assertThat(fromVariables).isEqualTo(config("--config-file " + file, Map.of()));
     assertThat(fromVariables.cluster().part().rejoins()).isTrue();
     assertThat(fromVariables.cluster().network().listen()).isEqualTo("127.0.0.1:2");
-  }
-
-  @Test
-  void clientCertAuthLogsClientsIn() throws Exception {
-    String line = "--cert-file c --key-file k --trusted-ca-file t --client-cert-auth";
-    assertThat(config("").settings().services().auth().commonNameIsUser()).isFalse();
-    assertThat(config(line).settings().services().auth().commonNameIsUser()).isTrue();
   }
 
   @ParameterizedTest

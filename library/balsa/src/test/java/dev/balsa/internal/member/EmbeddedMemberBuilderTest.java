@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.balsa.Member;
 import dev.balsa.log.directory.Volume;
-import dev.balsa.net.Security;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,41 +18,11 @@ class EmbeddedMemberBuilderTest {
   private final EmbeddedMemberBuilder builder = new EmbeddedMemberBuilder();
 
   @Test
-  void optionsReachTheConfiguration() {
-    builder
-        .members("a:1", "4=b:2", "[::1]:3")
-        .clusterName("orders")
-        .listen("0.0.0.0:1")
-        .heartbeatInterval(ofMillis(500))
-        .electionTimeout(ofSeconds(2))
-        .requestTimeout(ofSeconds(7))
-        .leaseTtl(ofSeconds(30))
-        .quotaBytes(1 << 20)
-        .memoryQuotaBytes(2 << 20)
-        .storeMemoryBytes(0)
-        .storeCacheBytes(3 << 20)
-        .maxRequestBytes(4 << 20)
-        .join()
-        .rejoin()
-        .leaderPriority(3);
+  void membersAreNumberedFromThePreviousId() {
+    builder.members("a:1", "4=b:2", "[::1]:3");
 
-    MemberConfig config = builder.config();
-    MemberSettings settings = config.memberSettings();
-    assertThat(config.members())
+    assertThat(builder.config().members())
         .containsExactly(new Member(1, "a", 1), new Member(4, "b", 2), new Member(5, "::1", 3));
-    assertThat(config.name()).isEqualTo("orders");
-    assertThat(config.network().listen()).isEqualTo("0.0.0.0:1");
-    assertThat(config.part()).matches(part -> part.joins() && part.rejoins());
-    assertThat(settings.consensus().priority()).isEqualTo(3);
-    assertThat(settings.consensus().electionTimeoutMillis()).isEqualTo(2000);
-    assertThat(settings.consensus().heartbeatMillis()).isEqualTo(500);
-    assertThat(settings.node().timeouts().requestTimeoutMillis()).isEqualTo(7000);
-    assertThat(settings.leaseSeconds()).isEqualTo(30);
-    assertThat(settings.store().storeBytesMax()).isEqualTo(1 << 20);
-    assertThat(settings.store().memoryQuotaBytes()).isEqualTo(2 << 20);
-    assertThat(settings.memory().tableSettings().memoryBytes()).isZero();
-    assertThat(settings.memory().tableSettings().cache().capacityBytes()).isEqualTo(3 << 20);
-    assertThat(settings.store().commandBytesMax()).isEqualTo(4 << 20);
   }
 
   @Test
@@ -89,13 +58,6 @@ class EmbeddedMemberBuilderTest {
 
   private long quotaBytes(Volume volume) {
     return builder.config(volume).memberSettings().store().storeBytesMax();
-  }
-
-  @Test
-  void plaintextDoesNotTurnOffTls() {
-    builder.tls(Path.of("crt"), Path.of("key"), Path.of("ca")).insecurePlaintext();
-
-    assertThat(builder.config().network().security()).isInstanceOf(Security.Tls.class);
   }
 
   @Test

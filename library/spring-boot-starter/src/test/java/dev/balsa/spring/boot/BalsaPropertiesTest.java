@@ -1,12 +1,15 @@
 package dev.balsa.spring.boot;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Balsa;
 import dev.balsa.ClientBuilder;
 import dev.balsa.MemberBuilder;
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.OptionModel;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,9 +21,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.beans.BeanUtils;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -35,6 +43,41 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Tests what the properties select and how mistakes are reported, without starting a member. */
 class BalsaPropertiesTest {
+  /** Properties, and the calls that they cause on a member's and on a client's builder. */
+  private static final String PROPERTIES =
+      """
+      cluster-name=orders | clusterName=[orders] |
+      listen=0.0.0.0:2 | listen=[0.0.0.0:2] |
+      join=true | join=[] |
+      rejoin=true | rejoin=[] |
+      insecure-plaintext=true | insecurePlaintext=[] |
+      election-timeout=2s | electionTimeout=[PT2S] |
+      heartbeat-interval=200ms | heartbeatInterval=[PT0.2S] |
+      quota=1GB | quotaBytes=[1073741824] |
+      memory-quota=1MB | memoryQuotaBytes=[1048576] |
+      store-memory=0 | storeMemoryBytes=[0] |
+      store-cache=1KB | storeCacheBytes=[1024] |
+      max-txn-ops=500 | maxTxnOps=[500] |
+      tls.certificate=c tls.private-key=k tls.trusted-ca=t | tls=[c,k,t] | tls=[c,k,t]
+      request-timeout=3s | requestTimeout=[PT3S] | requestTimeout=[PT3S]
+      lease-ttl=1m | leaseTtl=[PT1M] | leaseTtl=[PT1M]
+      namespace=shop | namespace=[shop] | namespace=[shop]
+      username=u password=p | | credentials=[u,p]
+      require-exactly-once=true | | requireExactlyOnce=[]
+      discover-endpoints=true | | discoverEndpoints=[]
+      lazy=true | | lazy=[true]
+      shutdown-timeout=4s probes=false | |
+      """;
+
+  /** The properties that select a mode, and the calls that they cause. */
+  private static final Map<String, String> MODES =
+      Map.of(
+          "local=true", "",
+          "endpoints=a:1", "",
+          "members=a:1,b:2 id=2 directory=d", "members=[[a:1,b:2]] id=[2] directory=[d]",
+          "stateful-set.service-domain=s stateful-set.port=7 stateful-set.initial-members=5 directory=d",
+              "statefulSet=[s,7,5] directory=[d]");
+
   private final List<String> calls = new ArrayList<>();
 
   @Test
@@ -43,43 +86,55 @@ class BalsaPropertiesTest {
         .startsWith(System.getProperty("balsa.spring-boot", "3.5."));
   }
 
-  @Test
-  void memberPropertiesReachTheBuilder() {
-    bind("members=a:1,b:2 id=2 directory=data cluster-name=orders listen=0.0.0.0:2 join=true"
-            + " rejoin=true insecure-plaintext=true election-timeout=2s heartbeat-interval=200ms"
-            + " request-timeout=3s lease-ttl=1m tls.certificate=c tls.private-key=k"
-            + " tls.trusted-ca=t quota=1GB memory-quota=1MB store-memory=0 store-cache=1KB"
-            + " max-txn-ops=500")
-        .applyTo(recording(MemberBuilder.class));
+  static Set<String> modes() {
+    return new TreeSet<>(MODES.keySet());
+  }
 
-    assertThat(calls)
-        .containsExactlyInAnyOrder(
-            "members[[a:1, b:2]]",
-            "id[2]",
-            "directory[data]",
-            "clusterName[orders]",
-            "listen[0.0.0.0:2]",
-            "join",
-            "rejoin",
-            "insecurePlaintext",
-            "electionTimeout[PT2S]",
-            "heartbeatInterval[PT0.2S]",
-            "quotaBytes[1073741824]",
-            "memoryQuotaBytes[1048576]",
-            "storeMemoryBytes[0]",
-            "storeCacheBytes[1024]",
-            "maxTxnOps[500]",
-            "requestTimeout[PT3S]",
-            "leaseTtl[PT1M]",
-            "tls[c, k, t]");
+  @ParameterizedTest
+  @MethodSource("modes")
+  void propertiesAreIndependent(String mode) throws Exception {
+    boolean isClient = bind(mode).mode() == BalsaProperties.Mode.CLIENT;
+    var model = new OptionModel<String>();
+    for (String line : PROPERTIES.lines().toList()) {
+      String[] columns = line.split(" ?\\|", -1);
+      model.add(columns[0], columns[0], columns[isClient ? 2 : 1]);
+    }
+    OptionModel.Subject<String> subject =
+        options -> callsOf(bind((mode + " " + String.join(" ", options)).strip()), isClient);
+
+    OptionModel.assertEffects(mode, Map.of(), subject.configure(List.of()), MODES.get(mode));
+    model.check(Effort.choose(1, 10, 100), List.of(subject));
+  }
+
+  private Map<String, String> callsOf(BalsaProperties properties, boolean isClient) {
+    calls.clear();
+    if (isClient) {
+      properties.applyTo(recording(ClientBuilder.class));
+    } else {
+      properties.applyTo(recording(MemberBuilder.class));
+    }
+    return calls.stream()
+        .collect(
+            toMap(
+                call -> call.substring(0, call.indexOf('[')),
+                call -> call.substring(call.indexOf('[')).replace(" ", "")));
   }
 
   @Test
-  void theNamespaceReachesBothBuilders() {
-    bind("members=a:1 id=1 directory=data namespace=a").applyTo(recording(MemberBuilder.class));
-    bind("endpoints=a:1 namespace=b").applyTo(recording(ClientBuilder.class));
+  void everyPropertyIsCovered() {
+    String covered = " " + String.join(" ", modes()) + " " + PROPERTIES.replace('\n', ' ');
+    var groups = bind("stateful-set.port=1 tls.trusted-ca=t");
 
-    assertThat(calls).contains("namespace[a]", "namespace[b]");
+    assertThat(OptionModel.fields("balsa", groups).keySet())
+        .map(path -> path.replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT))
+        .filteredOn(name -> !name.matches("balsa(\\.stateful-set|\\.tls)?"))
+        .allMatch(name -> covered.contains(name.replace("balsa.", " ") + "="));
+  }
+
+  @Test
+  void thePasswordIsNotPrinted() {
+    assertThat(bind("endpoints=a:1 username=u password=secret").toString())
+        .doesNotContain("secret");
   }
 
   @Test
@@ -92,31 +147,11 @@ class BalsaPropertiesTest {
   }
 
   @Test
-  void clientPropertiesReachTheBuilder() {
-    BalsaProperties properties =
-        bind(
-            "endpoints=a:1 username=u password=secret tls.trusted-ca=t require-exactly-once=true"
-                + " lazy=true discover-endpoints=true request-timeout=3s lease-ttl=1m");
-    properties.applyTo(recording(ClientBuilder.class));
-
-    assertThat(properties.toString()).doesNotContain("secret");
-    assertThat(calls)
-        .containsExactlyInAnyOrder(
-            "credentials[u, secret]",
-            "tls[t]",
-            "requireExactlyOnce",
-            "discoverEndpoints",
-            "lazy[true]",
-            "requestTimeout[PT3S]",
-            "leaseTtl[PT1M]");
-  }
-
-  @Test
-  void aClientCertificateNeedsItsKey() {
+  void aClientCertificateIsOptionalButNeedsItsKey() {
     ClientBuilder builder = recording(ClientBuilder.class);
-    bind("tls.certificate=c tls.private-key=k tls.trusted-ca=t").applyTo(builder);
+    bind("tls.trusted-ca=t").applyTo(builder);
 
-    assertThat(calls).containsExactly("tls[c, k, t]");
+    assertThat(calls).containsExactly("tls[t]");
     assertThatThrownBy(() -> bind("tls.certificate=c tls.trusted-ca=t").applyTo(builder))
         .hasMessageContaining("balsa.tls.private-key");
   }
@@ -201,7 +236,7 @@ class BalsaPropertiesTest {
             builder.getClassLoader(),
             new Class<?>[] {builder},
             (proxy, method, arguments) -> {
-              String list = arguments == null ? "" : Arrays.deepToString(arguments);
+              String list = arguments == null ? "[]" : Arrays.deepToString(arguments);
               calls.add(method.getName() + list);
               return proxy;
             }));
