@@ -204,7 +204,8 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
   @Override
   public MemberBuilder maxRequestBytes(int bytes) {
     Check.range("maxRequestBytes", bytes, 1 << 10, 32 << 20);
-    return set(config.settings(config.memberSettings().withCommandBytes(bytes)));
+    MemberSettings settings = config.memberSettings().withCommandBytes(bytes);
+    return set(config.settings(settings.withStore(settings.store().withValueBytesMax(bytes))));
   }
 
   @Override

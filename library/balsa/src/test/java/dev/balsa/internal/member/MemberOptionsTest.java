@@ -11,6 +11,7 @@ import dev.balsa.Clusters;
 import dev.balsa.Machine;
 import dev.balsa.Member;
 import dev.balsa.MemberBuilder;
+import dev.balsa.codec.Codec;
 import dev.balsa.internal.backup.Backups;
 import dev.balsa.log.directory.Volume;
 import dev.balsa.net.Security;
@@ -81,6 +82,7 @@ class MemberOptionsTest {
     authority.issue("m", CertificateNames.member("orders", 1), List.of()).write(root, "m");
     SSLContext context = TlsSockets.context(ca, certificate, key);
 
+    model.add("clusterName", b -> b.clusterName("orders"), "name=orders");
     model.add("listen", b -> b.listen("127.0.0.1:0"), "listen=127.0.0.1:0");
     model.add("insecurePlaintext", b -> b.insecurePlaintext(), "security=UnsafePlaintext");
     model.add(
@@ -103,7 +105,8 @@ class MemberOptionsTest {
     model.add(
         "maxRequestBytes",
         b -> b.maxRequestBytes(5_000_000),
-        "commandBytesMax=5000000 segmentBytes recordBytesMax messageBytesMax bulkBytesMax");
+        "commandBytesMax=5000000 valueBytesMax=5000000"
+            + " segmentBytes recordBytesMax messageBytesMax bulkBytesMax");
     model.add("maxTxnOps", b -> b.maxTxnOps(500), "txnOpsMax=500");
     model.add("leaderPriority", b -> b.leaderPriority(3), "priority=3");
     model.add("machine", b -> b.machine(Echo::new), "machines");
@@ -118,7 +121,6 @@ class MemberOptionsTest {
         b -> b.statefulSet("pods", 7, 5),
         "statefulSet serviceDomain=pods port=7 initialMembers=5");
     model.add("directory", b -> b.directory(Path.of("data")), "directory=data");
-    model.add("clusterName", b -> b.clusterName("orders"), "name=orders");
     model.add("join", b -> b.join(), "joins=true");
     model.add("rejoin", b -> b.rejoin(), "rejoins=true");
 
@@ -232,6 +234,20 @@ class MemberOptionsTest {
             .extracting("memoryBytes", "cache.capacityBytes")
             .containsExactly(settings.memory().memoryBytes(), settings.memory().cacheBytes());
       }
+    }
+  }
+
+  @Test
+  @SystemTest
+  void maxRequestBytesAdmitsOneValueOfAlmostThatSize() {
+    byte[] value = new byte[4_900_000];
+    MemberBuilder builder = Clusters.builder().members(Clusters.addresses(1).getFirst());
+    try (var member = builder.directory(root.resolve("data")).maxRequestBytes(5_000_000).start()) {
+      var map = member.map("m", Codec.utf8(), Codec.bytes());
+      map.put("key", value);
+      assertThat(map.get("key")).isEqualTo(value);
+      map.put("key", value);
+      map.remove("key");
     }
   }
 
