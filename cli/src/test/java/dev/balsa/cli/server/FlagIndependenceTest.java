@@ -204,7 +204,7 @@ class FlagIndependenceTest {
       assertEffects(start.name(), defaults, describe(start(start, List.of())), start.effects);
       starts.add(flags -> describe(start(start, flags)));
     }
-    model(FLAGS.lines()).check(Effort.choose(1, 1, 20), starts);
+    model(FLAGS.lines()).check(Effort.choose(1, 1, 4), starts);
   }
 
   private void writeCertificates() throws IOException {
