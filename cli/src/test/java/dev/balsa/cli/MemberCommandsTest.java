@@ -239,7 +239,7 @@ class MemberCommandsTest {
     List<String> line = new ArrayList<>(Launch.java(Main.class).prefix());
     line.addAll(List.of("member", "add", "5", "127.0.0.1:1", "--endpoints"));
     line.add(group.client(1) + "," + group.client(2) + "," + group.client(3));
-    line.add("--timeout=" + Await.TIMEOUT.toSeconds());
+    line.add("--timeout=" + Await.LONG_TIMEOUT.toSeconds());
     Path output = directory.resolve("interrupted");
     Process process =
         new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(output.toFile()).start();

@@ -19,7 +19,7 @@ public record Run(int code, String out, String err) {
   public static Run client(String... args) {
     List<String> line = new ArrayList<>(List.of(args));
     if (line.stream().noneMatch(word -> word.startsWith("--timeout"))) {
-      line.add("--timeout=" + Await.TIMEOUT.toSeconds());
+      line.add("--timeout=" + Await.LONG_TIMEOUT.toSeconds());
     }
     return of(line.toArray(String[]::new));
   }

@@ -61,7 +61,7 @@ class TlsCommandsTest {
         .members("127.0.0.1:" + ports.get(0), "127.0.0.1:" + ports.get(1))
         .id(id)
         .directory(directory.resolve("data-" + id))
-        .requestTimeout(Await.TIMEOUT)
+        .requestTimeout(Await.LONG_TIMEOUT)
         .tls(Path.of(name + ".crt"), Path.of(name + ".key"), Path.of(path("ca.crt")))
         .start();
   }

@@ -6,6 +6,7 @@ import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.net.NetLimits;
 import dev.balsa.node.NodeLimits;
+import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.TinyTables;
 import java.util.List;
@@ -25,14 +26,19 @@ public final class Clusters {
     NodeLimits node = base.node();
     NetLimits net = base.net();
     NodeLimits.Timeouts timeouts =
-        new NodeLimits.Timeouts(120_000, 120_000, node.timeouts().retryMillis(), 120_000, 60_000);
+        new NodeLimits.Timeouts(
+            Await.LONG_MILLIS,
+            Await.LONG_MILLIS,
+            node.timeouts().retryMillis(),
+            Await.CAPPED_MILLIS,
+            60_000);
     NetLimits.Timeouts times =
         new NetLimits.Timeouts(
             net.timeouts().overtakeMillis(),
             60_000,
             60_000,
             net.timeouts().pingMillis(),
-            120_000,
+            Await.CAPPED_MILLIS,
             60_000);
     return base.withNode(new NodeLimits(node.queues(), node.applyBytesMax(), timeouts))
         .withNet(new NetLimits(net.sizes(), times, net.retries(), net.handshakes()))

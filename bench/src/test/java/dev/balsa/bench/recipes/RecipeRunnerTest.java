@@ -3,6 +3,7 @@ package dev.balsa.bench.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,8 @@ class RecipeRunnerTest {
   void everyWorkloadCompletes(@TempDir Path directory) throws Exception {
     MemberSettings settings =
         MemberSettings.DEFAULT
-            .withNode(MemberSettings.DEFAULT.node().withTimeouts(120_000, 120_000))
+            .withNode(
+                MemberSettings.DEFAULT.node().withTimeouts(Await.LONG_MILLIS, Await.CAPPED_MILLIS))
             .withLeaseSeconds(600);
     try (var cluster = RecipeRunner.startCluster(directory, settings)) {
       RecipeRunner runner = new RecipeRunner(cluster.members());

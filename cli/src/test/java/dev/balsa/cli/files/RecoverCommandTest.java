@@ -65,7 +65,7 @@ class RecoverCommandTest {
             .id(id)
             .directory(data)
             .electionTimeout(Duration.ofMillis(InProcessMember.ELECTION_MILLIS))
-            .requestTimeout(Await.TIMEOUT)
+            .requestTimeout(Await.LONG_TIMEOUT)
             .start();
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(id + 3));
     return new Running(member, ClientPort.open(member, address));

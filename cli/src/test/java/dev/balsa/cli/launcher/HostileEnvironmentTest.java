@@ -135,7 +135,7 @@ class HostileEnvironmentTest {
         };
     try (LocalCluster cluster = LocalCluster.start(1, bare, directory)) {
       String endpoints = "--endpoints=" + cluster.member(1).endpoint();
-      String timeout = "--timeout=" + Await.TIMEOUT.toSeconds();
+      String timeout = "--timeout=" + Await.LONG_TIMEOUT.toSeconds();
 
       assertThat(balsa(Map.of("LC_ALL", "C"), "set", endpoints, timeout, "name", "café 名前"))
           .isEqualTo("OK");

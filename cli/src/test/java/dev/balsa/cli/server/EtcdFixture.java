@@ -96,7 +96,7 @@ final class EtcdFixture implements AutoCloseable {
             Server.start(ServerFlags.config(flags)),
             new EtcdClient(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort),
-                ClientSettings.DEFAULT.withConnectTimeout(Await.TIMEOUT)));
+                ClientSettings.DEFAULT.withConnectTimeout(Await.LONG_TIMEOUT)));
     return this;
   }
 

@@ -1,11 +1,14 @@
 package dev.balsa.cli.server;
 
+import static dev.balsa.testing.Await.LONG_MILLIS;
+
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.node.Build;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.server.Server;
 import dev.balsa.server.ServerConfig;
+import dev.balsa.server.config.ServerSettings;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.TinyTables;
 import java.io.IOException;
@@ -24,8 +27,9 @@ public final class InProcessMember {
    */
   public static final int ELECTION_MILLIS = 5_000;
 
-  private static final int LONG_MILLIS = (int) Await.TIMEOUT.toMillis();
   private static final NodeLimits NODE = MemberSettings.DEFAULT.node();
+  private static final ServerSettings.Timeouts SERVER_TIMEOUTS =
+      new ServerSettings.Timeouts(LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS);
 
   public static final MemberSettings SETTINGS =
       MemberSettings.DEFAULT
@@ -42,7 +46,7 @@ public final class InProcessMember {
                       LONG_MILLIS,
                       LONG_MILLIS,
                       NODE.timeouts().retryMillis(),
-                      LONG_MILLIS,
+                      Await.CAPPED_MILLIS,
                       NODE.timeouts().transferTimeoutMillis())));
 
   private InProcessMember() {}
@@ -93,7 +97,10 @@ public final class InProcessMember {
             config.member(),
             config.listeners(),
             config.peerAddresses(),
-            config.settings().withCapacityFor(member.store().commandBytesMax(), LONG_MILLIS),
+            config
+                .settings()
+                .withTimeouts(SERVER_TIMEOUTS)
+                .withCapacityFor(member.store().commandBytesMax(), LONG_MILLIS),
             config.advertisement()));
   }
 }

@@ -46,9 +46,7 @@ class LargeResponseTest {
 
   @AutoClose
   private final GrpcTestServer port =
-      new GrpcTestServer(
-          new TestServer(
-              TestSettings.SERVER.withMemoryBytes(4 << 20), TestSettings.PAUSE_TOLERANT_CLOCK));
+      new GrpcTestServer(TestSettings.SERVER.withMemoryBytes(4 << 20));
 
   private final List<RawHttp> stalled = new ArrayList<>();
 

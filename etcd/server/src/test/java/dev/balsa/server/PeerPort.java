@@ -108,7 +108,7 @@ final class PeerPort implements AutoCloseable {
   /** Returns whether a request on a new connection gets any response other than a rejection. */
   boolean serves(String credential, byte[] request) throws IOException {
     try (Socket socket = clients.get(credential).createSocket("127.0.0.1", port)) {
-      socket.setSoTimeout(TestSettings.LONG_MILLIS);
+      socket.setSoTimeout(TestSettings.READ_MILLIS);
       socket.setTcpNoDelay(true);
       socket.getOutputStream().write(request);
       InputStream in = socket.getInputStream();

@@ -35,7 +35,7 @@ public final class RawHttp implements AutoCloseable {
   RawHttp(InetSocketAddress address, InetAddress from) {
     try {
       socket = new Socket(address.getAddress(), address.getPort(), from, 0);
-      socket.setSoTimeout(TestSettings.LONG_MILLIS);
+      socket.setSoTimeout(TestSettings.READ_MILLIS);
       in = new BufferedInputStream(socket.getInputStream());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -45,7 +45,7 @@ public final class RawHttp implements AutoCloseable {
   /** Takes over a connected socket, which may use TLS. */
   RawHttp(Socket socket) throws IOException {
     this.socket = socket;
-    socket.setSoTimeout(TestSettings.LONG_MILLIS);
+    socket.setSoTimeout(TestSettings.READ_MILLIS);
     in = new BufferedInputStream(socket.getInputStream());
   }
 

@@ -6,7 +6,6 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.net.Security;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.rpc.ServedMember;
@@ -16,7 +15,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.function.LongSupplier;
 
 /** A real single-member cluster in this process, listening on a free client port. */
 public final class RunningMember implements AutoCloseable {
@@ -28,14 +26,10 @@ public final class RunningMember implements AutoCloseable {
   }
 
   public RunningMember(Path directory, ServerSettings settings) throws IOException {
-    this(directory, settings, System::nanoTime);
+    this(config().directory(directory), settings);
   }
 
-  public RunningMember(Path directory, ServerSettings settings, LongSupplier nanoClock) {
-    this(config().directory(directory), settings, nanoClock);
-  }
-
-  private RunningMember(MemberConfig config, ServerSettings settings, LongSupplier nanoClock) {
+  private RunningMember(MemberConfig config, ServerSettings settings) {
     EventHub events = new EventHub(1, Bytes::utf8);
     member = config.observer(events).start(1);
     if (TestConfiguration.CURRENT.upgraded()) {
@@ -45,9 +39,7 @@ public final class RunningMember implements AutoCloseable {
         ApiServers.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             ServedMember.of(member, events),
-            settings,
-            new Security.LoopbackOnly(),
-            nanoClock);
+            settings);
   }
 
   /** Starts a member that is restored from the snapshot of the {@link AgedCluster}. */
@@ -56,7 +48,7 @@ public final class RunningMember implements AutoCloseable {
     MemberConfig config =
         config().settings(TestSettings.MEMBER.withMemory(AgedCluster.MEMORY)).directory(directory);
     AgedCluster.restore(snapshot, config, directory);
-    return new RunningMember(config, settings, System::nanoTime);
+    return new RunningMember(config, settings);
   }
 
   private static MemberConfig config() {

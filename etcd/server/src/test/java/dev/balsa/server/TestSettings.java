@@ -1,5 +1,7 @@
 package dev.balsa.server;
 
+import static dev.balsa.testing.Await.LONG_MILLIS;
+
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.etcd.client.ClientSettings;
 import dev.balsa.internal.member.MemberSettings;
@@ -11,24 +13,17 @@ import dev.balsa.server.config.ServiceSettings;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.TestConfiguration;
 import dev.balsa.testing.TinyTables;
-import java.util.function.LongSupplier;
 
 /** Settings whose timeouts do not expire during a test, unless the test is about them. */
 public final class TestSettings {
-  /** A timeout that is not the subject of the test. */
-  public static final int LONG_MILLIS = (int) Await.TIMEOUT.toMillis();
+  /** How long a test waits for input on a socket. Never give it to the server. */
+  public static final int READ_MILLIS = (int) Await.TIMEOUT.toMillis();
 
   /**
    * A timeout that the test waits for, but that must not expire during the steps before it, even if
    * the JVM is paused.
    */
   public static final int PAUSE_TOLERANT_MILLIS = 5_000;
-
-  /**
-   * The clock of a server whose memory budget a test exhausts. It is ten times slower than real
-   * time, so that a client counts as stalled only after {@link #PAUSE_TOLERANT_MILLIS}.
-   */
-  public static final LongSupplier PAUSE_TOLERANT_CLOCK = () -> System.nanoTime() / 10;
 
   private static final long HEAP_BYTES = 2L << 30;
 
@@ -37,8 +32,8 @@ public final class TestSettings {
 
   public static final ClientSettings CLIENT =
       ClientSettings.DEFAULT
-          .withConnectTimeout(Await.TIMEOUT)
-          .withRequestTimeout(Await.TIMEOUT)
+          .withConnectTimeout(Await.LONG_TIMEOUT)
+          .withRequestTimeout(Await.LONG_TIMEOUT)
           .withoutRetryAfter();
 
   /**
@@ -52,7 +47,7 @@ public final class TestSettings {
                   ? new StoreMemory(0, TinyTables.CACHE_BYTES, TinyTables.SPILL_BYTES)
                   : MemberSettings.DEFAULT.memory())
           .withConsensus(MemberSettings.DEFAULT.consensus().withTimes(60_000, 80))
-          .withNode(MemberSettings.DEFAULT.node().withTimeouts(LONG_MILLIS, LONG_MILLIS));
+          .withNode(MemberSettings.DEFAULT.node().withTimeouts(LONG_MILLIS, Await.CAPPED_MILLIS));
 
   /** The build of the members. The fixtures run their clusters at its highest level. */
   public static final Build BUILD =
@@ -66,7 +61,8 @@ public final class TestSettings {
     ServerSettings base = ServerSettings.forHeap(HEAP_BYTES);
     return base.withThreads(1)
         .withTimeouts(
-            new ServerSettings.Timeouts(LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, 60_000))
+            new ServerSettings.Timeouts(
+                LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS))
         .withGrpc(new GrpcSettings(Integer.MAX_VALUE, 0, 0, 0))
         .withServices(base.services().withEvents(ServiceSettings.Events.ENABLED));
   }

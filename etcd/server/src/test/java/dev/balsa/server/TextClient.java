@@ -174,7 +174,7 @@ public final class TextClient implements AutoCloseable {
       var http =
           (java.net.HttpURLConnection)
               URI.create("http://127.0.0.1:" + address.getPort() + path).toURL().openConnection();
-      http.setReadTimeout(TestSettings.LONG_MILLIS);
+      http.setReadTimeout(TestSettings.READ_MILLIS);
       if (token != null) {
         http.setRequestProperty("Authorization", token);
       }

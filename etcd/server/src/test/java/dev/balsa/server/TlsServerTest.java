@@ -149,7 +149,7 @@ class TlsServerTest {
   @Test
   void logsRejectedHandshakeWithAddressAndReason() throws Exception {
     CompletableFuture<String> logged = new CompletableFuture<>();
-    AsyncLogger.flush(TestSettings.LONG_MILLIS);
+    AsyncLogger.flush(Await.TIMEOUT.toMillis());
     Logger logger = Logger.getLogger(HttpPipeline.class.getPackageName());
     logger.setFilter(line -> logged.complete(line.getMessage()));
     try (TestServer served = new TestServer();

@@ -76,7 +76,7 @@ abstract class ContractSuite
   static final String PASSWORD = "secret";
 
   private static final ClientSettings OPERATOR =
-      ClientSettings.DEFAULT.withRequestTimeout(Await.TIMEOUT);
+      ClientSettings.DEFAULT.withRequestTimeout(Await.LONG_TIMEOUT);
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   private static final int MEMBERS_MAX = 3;
@@ -229,7 +229,7 @@ abstract class ContractSuite
                   .members(addresses)
                   .id(id)
                   .directory(directory.resolve(UUID.randomUUID().toString()))
-                  .requestTimeout(Await.TIMEOUT)
+                  .requestTimeout(Await.LONG_TIMEOUT)
                   .machine(Ledger::new)
                   .start()));
     }
@@ -331,6 +331,6 @@ abstract class ContractSuite
   static ClientBuilder client(List<InetSocketAddress> ports) {
     String[] endpoints =
         ports.stream().map(port -> "127.0.0.1:" + port.getPort()).toArray(String[]::new);
-    return Balsa.client(endpoints).requestTimeout(Await.TIMEOUT);
+    return Balsa.client(endpoints).requestTimeout(Await.LONG_TIMEOUT);
   }
 }

@@ -58,7 +58,7 @@ class LargerThanHeapTest {
     public static void main(String[] args) {
       var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
       var builder = Balsa.builder().directory(Path.of(args[0])).members(args[1]);
-      try (BalsaMember member = builder.requestTimeout(Await.TIMEOUT).start();
+      try (BalsaMember member = builder.requestTimeout(Await.LONG_TIMEOUT).start();
           ClientPort port = ClientPort.open(member, anyPort);
           Balsa client = ContractSuite.client(List.of(port.address())).connect()) {
         for (int i = 0; i < VALUES; i++) {

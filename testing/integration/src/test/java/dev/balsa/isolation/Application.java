@@ -21,6 +21,7 @@ public final class Application implements AutoCloseable {
   private static final InheritableThreadLocal<Object> REQUEST = new InheritableThreadLocal<>();
   private static final List<String> PROBLEMS = new CopyOnWriteArrayList<>();
   private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration LONG_TIMEOUT = Duration.ofHours(1);
 
   private final List<AutoCloseable> parts = new ArrayList<>();
 
@@ -56,7 +57,7 @@ public final class Application implements AutoCloseable {
       MemberBuilder cluster =
           Balsa.builder()
               .machine(Total::new)
-              .requestTimeout(PATIENCE)
+              .requestTimeout(LONG_TIMEOUT)
               .members("127.0.0.1:" + ports.get(0), "127.0.0.1:" + ports.get(1));
       BalsaMember member = own(cluster.directory(directory.resolve("1")).id(1).start());
       expectFailure(cluster.directory(directory.resolve("address in use")).id(1)::start);
@@ -66,7 +67,7 @@ public final class Application implements AutoCloseable {
       ClientPort port =
           own(ClientPort.open(member, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
       String endpoint = "127.0.0.1:" + port.address().getPort();
-      use(own(Balsa.client(endpoint).requestTimeout(PATIENCE).connect()));
+      use(own(Balsa.client(endpoint).requestTimeout(LONG_TIMEOUT).connect()));
       expectFailure(
           Balsa.client("127.0.0.1:" + ports.get(2)).requestTimeout(Duration.ofSeconds(1))::connect);
     } finally {

@@ -10,8 +10,20 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Waits for other threads or processes without spinning. Thread-safe. */
 public final class Await {
-  /** A timeout that only a hung test reaches, even on an overloaded machine. */
+  /** How long a test waits. Only a hung test reaches it, even on an overloaded machine. */
   public static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+  /**
+   * A value for Balsa's timeouts that are not the subject of a test. It far exceeds {@link
+   * #TIMEOUT} and JUnit's timeout, so that a stalled test fails before a timer can rescue it.
+   */
+  public static final Duration LONG_TIMEOUT = Duration.ofHours(1);
+
+  /** {@link #LONG_TIMEOUT} in milliseconds. */
+  public static final int LONG_MILLIS = (int) LONG_TIMEOUT.toMillis();
+
+  /** Replaces {@link #LONG_MILLIS} for the settings whose maximum is ten minutes. */
+  public static final int CAPPED_MILLIS = 600_000;
 
   private static final long MIN_POLL_NANOS = 100_000;
   private static final long MAX_POLL_NANOS = 20_000_000;

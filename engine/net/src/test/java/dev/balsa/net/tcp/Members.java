@@ -17,6 +17,7 @@ import dev.balsa.node.Build;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
+import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -128,7 +129,7 @@ public final class Members {
   public static NodeSettings nodeSettings(long member, long seed) {
     return NodeSettings.of(member, new Configuration(List.of(1L, 2L, 3L)), seed)
         .withConsensus(Settings.DEFAULT.withTimes(ELECTION_TIMEOUT_MILLIS, 100))
-        .withLimits(NodeLimits.DEFAULT.withTimeouts(2 * MINUTE_MILLIS, 2 * MINUTE_MILLIS));
+        .withLimits(NodeLimits.DEFAULT.withTimeouts(Await.LONG_MILLIS, Await.CAPPED_MILLIS));
   }
 
   public Node node(long member) {

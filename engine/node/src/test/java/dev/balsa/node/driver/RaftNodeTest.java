@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class RaftNodeTest {
   private static final NodeLimits SHORT_CLOSE =
-      RealTimers.LIMITS.withTimeouts(RealTimers.TIMEOUT_MILLIS, 300);
+      RealTimers.LIMITS.withTimeouts(Await.LONG_MILLIS, 300);
 
   @TempDir Path directory;
 

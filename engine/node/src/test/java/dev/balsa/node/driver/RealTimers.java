@@ -16,10 +16,10 @@ public final class RealTimers {
   /** For tests that wait for an election timeout. */
   static final Settings FAILOVER = Settings.DEFAULT.withTimes(5_000, 100);
 
-  public static final int TIMEOUT_MILLIS = 120_000;
-
   public static final NodeLimits LIMITS =
-      NodeLimits.DEFAULT.withTimeouts(TIMEOUT_MILLIS, TIMEOUT_MILLIS).withTransferTimeout(60_000);
+      NodeLimits.DEFAULT
+          .withTimeouts(Await.LONG_MILLIS, Await.CAPPED_MILLIS)
+          .withTransferTimeout(60_000);
 
   private RealTimers() {}
 

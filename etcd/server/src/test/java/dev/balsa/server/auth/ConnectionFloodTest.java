@@ -59,7 +59,7 @@ final class ConnectionFloodTest {
   private Socket connect(InetSocketAddress port) throws IOException {
     Socket socket = new Socket(port.getAddress(), port.getPort());
     sockets.add(socket);
-    socket.setSoTimeout(TestSettings.LONG_MILLIS);
+    socket.setSoTimeout(TestSettings.READ_MILLIS);
     return socket;
   }
 

@@ -197,13 +197,10 @@ class GrpcProtocolTest {
   @Test
   void disconnectsAClientThatDoesNotCompleteTheHandshake() throws IOException {
     ServerSettings base = TestSettings.SERVER;
-    int longMillis = TestSettings.LONG_MILLIS;
-    ServerSettings settings =
-        base.withTimeouts(
-            new ServerSettings.Timeouts(10 * longMillis, 50, longMillis, longMillis, 60_000));
+    ServerSettings settings = base.withTimeouts(base.timeouts().withRequestTimeoutMillis(50));
     try (TestServer served = new TestServer(settings);
         Socket socket = new Socket(served.address().getAddress(), served.address().getPort())) {
-      socket.setSoTimeout(longMillis);
+      socket.setSoTimeout(TestSettings.READ_MILLIS);
       socket.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(ISO_8859_1));
       try {
         socket.getInputStream().readAllBytes();

@@ -51,7 +51,7 @@ final class RawHttp2 implements AutoCloseable {
 
   RawHttp2(TestServer served) throws IOException {
     socket = new Socket(served.address().getAddress(), served.address().getPort());
-    socket.setSoTimeout(TestSettings.LONG_MILLIS);
+    socket.setSoTimeout(TestSettings.READ_MILLIS);
     socket.setTcpNoDelay(true);
     in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
     for (byte each : "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(ISO_8859_1)) {

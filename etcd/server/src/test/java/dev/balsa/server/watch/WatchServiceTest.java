@@ -52,14 +52,13 @@ class WatchServiceTest {
   private final EtcdCalls client = new EtcdCalls(member.address());
 
   @BeforeAll
-  static void start(@TempDir Path directory) {
+  static void start(@TempDir Path directory) throws IOException {
     member =
         new RunningMember(
             directory,
             TestSettings.SERVER
                 .withMemoryBytes(MEMORY_BYTES)
-                .withServices(TestSettings.SERVER.services().withWatchProgressMillis(50)),
-            TestSettings.PAUSE_TOLERANT_CLOCK);
+                .withServices(TestSettings.SERVER.services().withWatchProgressMillis(50)));
   }
 
   @AfterEach
@@ -178,7 +177,7 @@ class WatchServiceTest {
     String body = "{\"create_request\":" + create + "}";
     String head = "POST /v3/watch HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length();
     try (Socket socket = new Socket(member.address().getAddress(), member.address().getPort())) {
-      socket.setSoTimeout(TestSettings.LONG_MILLIS);
+      socket.setSoTimeout(TestSettings.READ_MILLIS);
       socket.getOutputStream().write((head + "\r\n\r\n" + body).getBytes(UTF_8));
       InputStream in = socket.getInputStream();
       assertThat(new String(in.readNBytes(2000), UTF_8)).contains("\"events\":[");

@@ -37,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @SystemTest
 class FailoverTest {
-  private static final int MILLIS = (int) Await.TIMEOUT.toMillis();
   private static final Bytes KEY = Bytes.utf8("key");
 
   private static LocalCluster cluster;
@@ -109,12 +108,12 @@ class FailoverTest {
   @Test
   void aMemberWithoutALeaderEndsTheWatchStreamAndRejectsWrites() throws Exception {
     var builder = new GrpcClientBuilder();
-    builder.endpoints(cluster.member(follower).endpoint()).requestTimeout(Await.TIMEOUT);
+    builder.endpoints(cluster.member(follower).endpoint()).requestTimeout(Await.LONG_TIMEOUT);
     try (ClientTransport transport = builder.connector().openTransport()) {
       WatchEvents events = watch(transport);
       cluster.kill(leader, follower % 3 + 1);
       assertThat(events.next()).isEqualTo("closed NOT_SENT");
-      assertThat(Await.failure(transport.call(PutRequest.of(KEY, KEY), MILLIS)))
+      assertThat(Await.failure(transport.call(PutRequest.of(KEY, KEY), Await.LONG_MILLIS)))
           .hasMessageContaining("no leader")
           .isInstanceOfSatisfying(
               TransportException.class,
@@ -128,9 +127,9 @@ class FailoverTest {
       var builder = new GrpcClientBuilder();
       builder.endpoints(cluster.member(leader).endpoint(), other.member(1).endpoint());
       try (ClientTransport transport = builder.connector().openTransport()) {
-        Await.result(transport.call(RangeRequest.of(KEY), MILLIS));
+        Await.result(transport.call(RangeRequest.of(KEY), Await.LONG_MILLIS));
         transport.failOver();
-        assertThat(Await.failure(transport.call(RangeRequest.of(KEY), MILLIS)))
+        assertThat(Await.failure(transport.call(RangeRequest.of(KEY), Await.LONG_MILLIS)))
             .hasMessageContaining("the cluster ID changed");
         watch(transport);
         transport.failOver();
@@ -162,7 +161,7 @@ class FailoverTest {
   private static ClientBuilder builder(long member) {
     return Balsa.client(cluster.member(member).endpoint())
         .discoverEndpoints()
-        .requestTimeout(Await.TIMEOUT)
-        .leaseTtl(Await.TIMEOUT);
+        .requestTimeout(Await.LONG_TIMEOUT)
+        .leaseTtl(Duration.ofMillis(Await.CAPPED_MILLIS));
   }
 }

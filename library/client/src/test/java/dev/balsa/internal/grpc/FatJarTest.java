@@ -63,13 +63,13 @@ class FatJarTest {
               Balsa.builder()
                   .members("127.0.0.1:" + peerPort)
                   .directory(directory)
-                  .requestTimeout(Await.TIMEOUT)
+                  .requestTimeout(Await.LONG_TIMEOUT)
                   .start();
           ClientPort port =
               ClientPort.open(member, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
           Balsa client =
               Balsa.client("localhost:" + port.address().getPort())
-                  .requestTimeout(Await.TIMEOUT)
+                  .requestTimeout(Await.LONG_TIMEOUT)
                   .connect()) {
         client.value("order", Order.class).set(new Order("tea"));
         return member.value("order", Order.class).get().item();

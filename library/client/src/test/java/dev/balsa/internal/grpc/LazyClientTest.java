@@ -54,7 +54,7 @@ class LazyClientTest {
       assertThat(election.waitUntilLeader(Await.TIMEOUT)).isNotNull();
       Await.until("the listener has started", () -> !changes.isEmpty());
       try (Balsa writer =
-          Balsa.client(cluster.member(1).endpoint()).requestTimeout(Await.TIMEOUT).connect()) {
+          Balsa.client(cluster.member(1).endpoint()).requestTimeout(Await.LONG_TIMEOUT).connect()) {
         assertThat(writer.map("m", Long.class).all()).isEmpty();
         writer.map("m", Long.class).put("k", 2L);
       }

@@ -75,7 +75,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class SecureClusterChecks {
-  private static final int MILLIS = (int) Await.TIMEOUT.toMillis();
 
   final List<AutoCloseable> resources = new ArrayList<>();
   private Path directory;
@@ -99,7 +98,7 @@ abstract class SecureClusterChecks {
         new EtcdClient(
             InetSocketAddress.createUnresolved("127.0.0.1", port),
             ClientSettings.DEFAULT
-                .withRequestTimeout(Await.TIMEOUT)
+                .withRequestTimeout(Await.LONG_TIMEOUT)
                 .withTls(TlsSockets.context(file("ca.crt"), file("root.crt"), file("root.key"))));
     resources.add(root);
     Await.until("the server accepts writes", this::isServing);
@@ -196,7 +195,7 @@ abstract class SecureClusterChecks {
         .isEqualTo(new TxnResponse(created + 1, true, List.of(deleted)));
 
     call(ann, new LeaseRevokeRequest(lease));
-    assertThat(Await.result(ann.renewLease(lease, MILLIS))).isZero();
+    assertThat(Await.result(ann.renewLease(lease, Await.LONG_MILLIS))).isZero();
     assertThat(error(ann, PutRequest.of(key, value).withLease(lease)))
         .isEqualTo(KvError.LEASE_NOT_FOUND);
     assertThat(error(ann, PutRequest.of(key, Bytes.wrap(new byte[5 << 20]))))
@@ -211,7 +210,7 @@ abstract class SecureClusterChecks {
     invalidateTokens();
     call(ann, PutRequest.of(Bytes.utf8("a-leased"), Bytes.EMPTY).withLease(lease));
     invalidateTokens();
-    assertThat(Await.result(ann.renewLease(lease, MILLIS))).isEqualTo(600);
+    assertThat(Await.result(ann.renewLease(lease, Await.LONG_MILLIS))).isEqualTo(600);
   }
 
   @Test
@@ -227,7 +226,8 @@ abstract class SecureClusterChecks {
                   }
                   return new Credentials("ann", password.get());
                 }));
-    var settings = new dev.balsa.internal.remote.RemoteSettings("ann", MILLIS, 600, false, "n");
+    var settings =
+        new dev.balsa.internal.remote.RemoteSettings("ann", Await.LONG_MILLIS, 600, false, "n");
     var heard = new CompletableFuture<Object>();
     try (Balsa client = new RemoteBalsa(transport, RealThreads.INSTANCE, settings);
         var hold = client.lock("lock").acquire();
@@ -366,8 +366,8 @@ abstract class SecureClusterChecks {
   ClientBuilder builder(String certificate) {
     return Balsa.client("https://127.0.0.1:" + port)
         .tls(file(certificate + ".crt"), file(certificate + ".key"), file("ca.crt"))
-        .requestTimeout(Await.TIMEOUT)
-        .leaseTtl(Await.TIMEOUT);
+        .requestTimeout(Await.LONG_TIMEOUT)
+        .leaseTtl(Duration.ofMillis(Await.CAPPED_MILLIS));
   }
 
   private ClientTransport open(ClientBuilder builder) {
@@ -387,11 +387,11 @@ abstract class SecureClusterChecks {
   }
 
   private static Response call(ClientTransport transport, Request request) throws Exception {
-    return Await.result(transport.call(request, MILLIS));
+    return Await.result(transport.call(request, Await.LONG_MILLIS));
   }
 
   private static KvError error(ClientTransport transport, Request request) {
-    Throwable failure = Await.failure(transport.call(request, MILLIS));
+    Throwable failure = Await.failure(transport.call(request, Await.LONG_MILLIS));
     assertThat(failure).isInstanceOf(KvException.class);
     return ((KvException) failure).error();
   }

@@ -94,7 +94,7 @@ class SslContextTest {
             ClientPort.openTls(
                 member, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), server)) {
       ClientBuilder builder =
-          Balsa.client("127.0.0.1:" + port.address().getPort()).requestTimeout(Await.TIMEOUT);
+          Balsa.client("127.0.0.1:" + port.address().getPort()).requestTimeout(Await.LONG_TIMEOUT);
       try (Balsa client = builder.sslContext(context(issue(ca, 9))).connect()) {
         assertThat(client.counter("n").addAndGet(1)).isEqualTo(1);
       }
@@ -118,7 +118,7 @@ class SslContextTest {
         .members(addresses)
         .id(id)
         .directory(file("member-" + id))
-        .requestTimeout(Await.TIMEOUT);
+        .requestTimeout(Await.LONG_TIMEOUT);
   }
 
   private Path file(String name) {

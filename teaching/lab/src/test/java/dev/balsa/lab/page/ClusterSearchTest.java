@@ -57,7 +57,9 @@ class ClusterSearchTest {
   private static EtcdClient client(InetSocketAddress port) {
     return new EtcdClient(
         port,
-        ClientSettings.DEFAULT.withConnectTimeout(Await.TIMEOUT).withRequestTimeout(Await.TIMEOUT));
+        ClientSettings.DEFAULT
+            .withConnectTimeout(Await.LONG_TIMEOUT)
+            .withRequestTimeout(Await.LONG_TIMEOUT));
   }
 
   private InetSocketAddress leader() throws IOException {
