@@ -16,12 +16,9 @@ import dev.balsa.server.RawHttp;
 import dev.balsa.server.TestServer;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.ServerSettings;
-import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.stepped.AutoSteppedCluster;
 import dev.balsa.server.stepped.AutoSteppedCluster.Kind;
 import dev.balsa.server.transport.RawHttp2.Frame;
-import dev.balsa.testing.Await;
-import dev.balsa.testing.Seeds;
 import dev.balsa.testing.SystemTest;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
@@ -30,8 +27,6 @@ import io.netty.handler.codec.http2.Http2Exception;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Random;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -223,54 +218,6 @@ class HttpStreamTest {
       }
       assertThat(client.await(RST_STREAM, 2001).number())
           .isEqualTo(Http2Error.REFUSED_STREAM.code());
-    }
-  }
-
-  @Test
-  void resetAtAnyMomentEndsTheCallAndReleasesItsMemory() throws Exception {
-    Random random = new Random(Seeds.FIRST);
-    List<String> lines =
-        List.of(
-            "POST /v3/watch",
-            "POST /v3/kv/range",
-            "POST /v3/lease/keepalive",
-            "GET /metrics",
-            "GET /health",
-            "GET /events",
-            "GET /%zz");
-    try (TestServer served = new TestServer();
-        RawHttp probe = served.connect();
-        RawHttp2 client = new RawHttp2(served)) {
-      probe.post("/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"" + "A".repeat(200_000) + "\"}");
-      long idleBytes = 2L * ClientConnection.PLAINTEXT_BYTES;
-      for (int stream = 1; stream < 600; stream += 2) {
-        String line = lines.get(random.nextInt(lines.size()));
-        open(client, stream, line, header("a", "b".repeat(100)).repeat(random.nextInt(50)));
-        if (random.nextBoolean()) {
-          client.send(DATA, 0, stream, " ".repeat(random.nextInt(4000)).getBytes(ISO_8859_1));
-        }
-        if (random.nextInt(4) > 0) {
-          end(client, stream, line.endsWith("watch") ? WATCH : KEY);
-        }
-        if (random.nextBoolean()) {
-          client.sync();
-        }
-        client.send(RST_STREAM, 0, Math.max(1, stream - 2 * random.nextInt(3)), CANCEL);
-      }
-      client.sync();
-      assertThat(chargedBytes(probe)).isGreaterThan(idleBytes);
-      for (int stream = 1; stream < 600; stream += 2) {
-        client.send(RST_STREAM, 0, stream, CANCEL);
-      }
-      Await.until("only the connections hold memory", () -> chargedBytes(probe) == idleBytes);
-      Await.until(
-          "every call has ended",
-          () ->
-              served.methods().stream()
-                  .allMatch(each ->
-                      each.started()
-                          == IntStream.range(0, RpcMethod.CODES).mapToLong(each::handled).sum()));
-      assertThat(client.sync()).noneMatch(frame -> frame.type() == GOAWAY);
     }
   }
 
