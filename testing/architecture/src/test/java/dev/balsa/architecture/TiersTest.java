@@ -100,8 +100,6 @@ final class TiersTest {
   @Test
   void testsAreNotSkippedSilently() {
     classes()
-        .that()
-        .doNotHaveSimpleName("RecordedVerdictsTest") // its data is not in the repository
         .should(
             avoid(
                 "they also skip the test in CI; use Prerequisites",

@@ -1,7 +1,6 @@
 package dev.balsa.simulator.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.testing.Sources;
 import java.io.IOException;
@@ -9,36 +8,38 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Checks that the checker agrees with the externally recorded verdict of each available history.
+ * Checks that the checker agrees with Porcupine. testing/conformance/README.md shows how to
+ * generate the histories.
  */
 class RecordedVerdictsTest {
-  private static final Path DATA = Sources.root().resolveSibling("shared/data/porcupine");
+  private static final Path GENERATED =
+      Sources.root().resolve("testing/simulator/src/test/resources/histories");
 
-  @Test
-  @DisplayName("the recorded histories are available")
-  void dataIsPresent() throws IOException {
-    assumeTrue(
-        Files.exists(DATA.resolve("verdicts.tsv")),
-        "skipped: no recorded histories next to the checkout");
-    assertThat(Files.readAllLines(DATA.resolve("verdicts.tsv"))).hasSizeGreaterThan(50);
-  }
+  /** Porcupine's own, larger histories, which are checked too if they are next to the checkout. */
+  private static final Path EXTERNAL = Sources.root().resolveSibling("shared/data/porcupine");
 
   @TestFactory
   Stream<DynamicTest> verdicts() throws IOException {
-    if (!Files.exists(DATA.resolve("verdicts.tsv"))) {
-      return Stream.empty();
-    }
-    return Files.readAllLines(DATA.resolve("verdicts.tsv")).stream()
-        .filter(line -> !line.isBlank())
-        .map(line -> line.split("\t"))
+    return Files.exists(EXTERNAL.resolve("verdicts.tsv"))
+        ? Stream.concat(verdictsIn(GENERATED), verdictsIn(EXTERNAL))
+        : verdictsIn(GENERATED);
+  }
+
+  private static Stream<DynamicTest> verdictsIn(Path directory) throws IOException {
+    List<String[]> rows =
+        Files.readAllLines(directory.resolve("verdicts.tsv")).stream()
+            .filter(line -> !line.isBlank())
+            .map(line -> line.split("\t", -1))
+            .toList();
+    assertThat(rows.stream().map(row -> row[1])).contains("linearizable", "not-linearizable");
+    return rows.stream()
         .map(row ->
-            DynamicTest.dynamicTest(row[0], () -> assertVerdict(DATA.resolve(row[0]), row[1])));
+            DynamicTest.dynamicTest(
+                row[0], () -> assertVerdict(directory.resolve(row[0]), row[1])));
   }
 
   private static void assertVerdict(Path file, String expected) throws IOException {
