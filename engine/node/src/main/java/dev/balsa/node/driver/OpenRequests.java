@@ -369,6 +369,10 @@ public final class OpenRequests {
     leader = effect.leader();
     leaderTerm = effect.term();
     leaderChanged(nowNanos);
+    if (leader != HardState.NONE && leader != settings.member()) {
+      // The message that revealed the leader arrived before it was known.
+      leaderHeard(nowNanos);
+    }
   }
 
   private void leaderChanged(long nowNanos) {
@@ -419,9 +423,13 @@ public final class OpenRequests {
   /** Called when a message arrives from a member. */
   public void messageReceived(long nowNanos, long from) {
     if (from == leader) {
-      leaderSilentNanos = nowNanos + settings.consensus().electionTimeoutMillis() * 1_000_000L;
+      leaderHeard(nowNanos);
     }
     waiting.messageReceived(from);
+  }
+
+  private void leaderHeard(long nowNanos) {
+    leaderSilentNanos = nowNanos + settings.consensus().electionTimeoutMillis() * 1_000_000L;
   }
 
   /** Called when the connection to a member is lost. */

@@ -278,16 +278,16 @@ class OpenRequestsTest {
     transport.taken();
     leader(2, 0);
     assertThat(toApplier).isEmpty();
-    leader(3, 3);
+    int silentMillis = settings.consensus().electionTimeoutMillis();
+    leader(silentMillis, 3);
     assertEndedUnknown(a);
-    dispatch(3);
+    dispatch(silentMillis);
     assertThat(transport.taken()).containsExactly(new Sent(3, new ForwardedRead(3, 5)));
   }
 
   @Test
   void formerLeaderMayRespondUntilSilentForElectionTimeout() {
     leader(0, 2);
-    requests.messageReceived(0, 2);
     propose("rejected");
     dispatch(1);
     Proposal unanswered = propose("unanswered");
@@ -311,10 +311,11 @@ class OpenRequestsTest {
     Proposal a = propose("a");
     read("r", 5000);
     dispatch(1);
-    role(2, RoleName.LEADER);
-    leader(2, 1);
+    int silentMillis = settings.consensus().electionTimeoutMillis();
+    role(silentMillis, RoleName.LEADER);
+    leader(silentMillis, 1);
     assertEndedUnknown(a);
-    dispatch(2);
+    dispatch(silentMillis);
     assertThat(events).containsExactly(new Event.Read(3));
   }
 
