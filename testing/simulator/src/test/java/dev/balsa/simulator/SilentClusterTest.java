@@ -20,9 +20,11 @@ import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -31,7 +33,7 @@ import org.junit.jupiter.api.TestFactory;
  * Checks that whatever can be served is served within a few round trips, without the help of a
  * heartbeat, a timeout or a later request. In a seed, those would hide a lost wake-up or a message
  * that was never sent. Here a round trip takes at most 4 ms and these timers at least 10 s, and
- * each load is the first and only one after its disturbance.
+ * each load is the first and only one after its disturbances.
  */
 @FaultsTest
 class SilentClusterTest {
@@ -69,6 +71,25 @@ class SilentClusterTest {
 
     boolean needsSnapshot() {
       return this == CATCH_UP_FROM_SNAPSHOT || this == NEW_LEARNER_FROM_SNAPSHOT;
+    }
+
+    boolean addsLearner() {
+      return this == NEW_LEARNER || this == NEW_LEARNER_FROM_SNAPSHOT;
+    }
+
+    boolean canPrecede(Disturbance second) {
+      return Stream.of(this, second).noneMatch(each -> each == NONE || each == SOLE_VOTER)
+          && !(addsLearner() && second.addsLearner());
+    }
+
+    /** Returns whether this would drop messages of a recovery that only a timer sends again. */
+    boolean mustAwaitRecoveryFrom(Disturbance first) {
+      return switch (this) {
+        case FULL_LEADER_MAILBOX, CATCH_UP_FROM_SNAPSHOT -> true;
+        case CATCH_UP_FROM_LOG, FOLLOWER_RESTART, DEPOSED_LEADER_RETURNS, FULL_FOLLOWER_MAILBOX ->
+            first.needsSnapshot();
+        default -> false;
+      };
     }
   }
 
@@ -110,25 +131,66 @@ class SilentClusterTest {
     return tests.stream();
   }
 
+  /** The second disturbance begins while the cluster is recovering from the first. */
+  @TestFactory
+  Stream<DynamicTest> requestsCompleteAfterTwoDisturbances() {
+    List<DynamicTest> tests = new ArrayList<>();
+    for (Disturbance first : Disturbance.values()) {
+      for (Disturbance second : Disturbance.values()) {
+        if (first.canPrecede(second)) {
+          int pair = tests.size();
+          tests.add(
+              DynamicTest.dynamicTest(
+                  first + " " + second,
+                  () ->
+                      LongStream.rangeClosed(1, SEEDS)
+                          .forEach(seed -> check(1_000 * seed + pair, first, second))));
+        }
+      }
+    }
+    return tests.stream();
+  }
+
+  private static void check(long seed, Disturbance first, Disturbance second) {
+    SplittableRandom random = new SplittableRandom(seed);
+    Load load = Load.values()[random.nextInt(Load.values().length)];
+    Timing timing = random.nextBoolean() ? Timing.DURING_RECOVERY : Timing.AFTER_RECOVERY;
+    Cluster cluster = new Cluster(seed, List.of(first, second));
+    cluster.disturb(first);
+    cluster.reassignRoles(first, random);
+    if (second.mustAwaitRecoveryFrom(first)) {
+      cluster.awaitRecovery();
+    }
+    cluster.disturb(second);
+    cluster.check(load, timing, random.nextInt(3));
+  }
+
   @SuppressWarnings("EnumOrdinal") // Any distinct numbers would do.
   private static void check(Disturbance disturbance, Load load, Timing timing) {
     for (int seed = 1; seed <= SEEDS; seed++) {
       for (int target = 0; target < 3; target++) {
         // Each case has its own seeds, so that the cases cover more schedules together.
         long caseSeed = 1_000L * seed + 100L * target + 10L * load.ordinal() + timing.ordinal();
-        new Cluster(caseSeed, disturbance).check(load, timing, target);
+        Cluster cluster = new Cluster(caseSeed, List.of(disturbance));
+        cluster.disturb(disturbance);
+        cluster.check(load, timing, target);
+        if (disturbance.needsSnapshot()) {
+          assertThat(cluster.s.times(Mark.SNAPSHOT_INSTALLED.text())).isPositive();
+        }
       }
     }
   }
 
-  private static Plan plan(long seed, Disturbance disturbance) {
-    // A burst then causes compactions, which can overtake a follower.
-    int snapshotBytes = disturbance.needsSnapshot() ? 16 << 10 : 1 << 30;
+  private static Plan plan(long seed, List<Disturbance> disturbances) {
+    // A burst then causes compactions, which can overtake a follower. In a pair, they could also
+    // start a transfer during a partition, which only a timer would resume.
+    boolean compacts = disturbances.size() == 1 && disturbances.getFirst().needsSnapshot();
+    int snapshotBytes = compacts ? 16 << 10 : 1 << 30;
     SnapshotLimits snapshots =
         new SnapshotLimits(snapshotBytes, 0, 1024, 2, 60_000, 600_000)
             .withSpace(new SnapshotLimits.Space(0, 1024, 1L << 40, 600_000));
-    int voters = disturbance == Disturbance.SOLE_VOTER ? 1 : 3;
-    int spares = disturbance.name().contains("LEARNER") ? 1 : 0;
+    int voters = disturbances.contains(Disturbance.SOLE_VOTER) ? 1 : 3;
+    int spares = disturbances.stream().anyMatch(Disturbance::addsLearner) ? 1 : 0;
     Plan calm = CalmPlan.of(seed, voters, CalmPlan.CALM, 16_384, snapshots, LeadershipPlan.PLAIN);
     Settings consensus = calm.consensus().withTimes(30_000, 10_000);
     NodeLimits limits =
@@ -157,13 +219,12 @@ class SilentClusterTest {
   private static final class Cluster {
     private final Scenario s;
     private final World world;
-    private final Disturbance disturbance;
-    private final long leader;
-    private final long follower;
+    private long leader;
+    private long follower;
+    private boolean hasLearner;
 
-    Cluster(long seed, Disturbance disturbance) {
-      this.disturbance = disturbance;
-      s = Scenario.of(plan(seed, disturbance));
+    Cluster(long seed, List<Disturbance> disturbances) {
+      s = Scenario.of(plan(seed, disturbances));
       world = s.world();
       world.requireWakeUps();
       leader = MembershipSteps.leader(s);
@@ -171,8 +232,6 @@ class SilentClusterTest {
     }
 
     void check(Load load, Timing timing, int target) {
-      disturb();
-      List<Long> members = s.others().stream().filter(s::isUp).toList();
       // This is the learner, if there is one.
       long third = s.others(leader, follower).stream().max(Long::compare).orElse(leader);
       long member = List.of(leader, follower, third).get(target);
@@ -180,8 +239,7 @@ class SilentClusterTest {
         return;
       }
       if (timing == Timing.AFTER_RECOVERY) {
-        within(BACKLOG_ROUND_TRIPS, "recovery", () -> haveAppliedAll(members));
-        advance(1_000 * MILLI);
+        awaitRecovery();
       }
       List<CompletableFuture<String>> requests = new ArrayList<>();
       for (int i = 0; i < load.writes + load.reads; i++) {
@@ -200,18 +258,53 @@ class SilentClusterTest {
           assertThat(request.exceptionNow()).hasMessageStartingWith("a snapshot replaced");
         }
       }
-      within(roundTrips, "all members to apply the log", () -> haveAppliedAll(members));
-      if (disturbance.needsSnapshot()) {
-        assertThat(s.times(Mark.SNAPSHOT_INSTALLED.text())).isPositive();
-      }
+      within(roundTrips, "all members to apply the log", () -> haveAppliedAll(members()));
     }
 
-    private void disturb() {
+    void awaitRecovery() {
+      within(BACKLOG_ROUND_TRIPS, "recovery", () -> haveAppliedAll(members()));
+      advance(1_000 * MILLI);
+    }
+
+    /** Returns the running members, which do not include a learner that has yet to be added. */
+    private List<Long> members() {
+      return s.others().stream().filter(each -> s.isUp(each) && (each < 4 || hasLearner)).toList();
+    }
+
+    /**
+     * Lets a second disturbance start with a leader, and with all members running and connected.
+     */
+    void reassignRoles(Disturbance first, SplittableRandom random) {
+      if (first == Disturbance.LEADER_CRASH) {
+        s.run(1); // until the old connections are closed
+        world.machine(leader).start();
+        s.awaitExactly("the restart", () -> s.isUp(leader));
+        awaitLeaderMessage(leader);
+      } else if (first == Disturbance.LEADERSHIP_TRANSFER
+          || first == Disturbance.TRANSFER_WITH_LATE_REJECTIONS) {
+        within(BACKLOG_ROUND_TRIPS, "the transfer", () -> s.leads(follower));
+      } else if (first.addsLearner()) {
+        // Otherwise, a new leader could undo the change.
+        within(
+            BACKLOG_ROUND_TRIPS, "the change", () -> s.appliedIndex(leader) == s.lastIndex(leader));
+      }
+      // A new leader's first message to a member is lost if they have yet to reconnect.
+      for (long from : members()) {
+        for (long to : members()) {
+          s.awaitExactly(
+              "a connection", () -> from == to || s.process(from).transport().isConnected(to));
+        }
+      }
+      leader = s.leader();
+      follower = s.others(leader).get(random.nextInt(2));
+    }
+
+    void disturb(Disturbance disturbance) {
       switch (disturbance) {
         case NONE, SOLE_VOTER -> {}
         case CATCH_UP_FROM_LOG, CATCH_UP_FROM_SNAPSHOT -> {
           s.isolate(follower);
-          writeBacklog();
+          writeBacklog(disturbance);
           s.join();
           awaitLeaderMessage(follower);
         }
@@ -232,8 +325,9 @@ class SilentClusterTest {
           awaitLeaderAmong(s.others());
         }
         case NEW_LEARNER, NEW_LEARNER_FROM_SNAPSHOT -> {
-          writeBacklog();
+          writeBacklog(disturbance);
           var _ = MembershipSteps.change(s, leader, members -> members.withLearner(4, ""));
+          hasLearner = true;
           awaitLeaderMessage(4);
         }
         case LEADERSHIP_TRANSFER -> {
@@ -260,7 +354,7 @@ class SilentClusterTest {
         case APPLIER_BACKLOG -> {
           long until = world.nowNanos() + 1_000 * MILLI;
           world.machine(follower).pauseApplier(until);
-          writeBacklog();
+          writeBacklog(disturbance);
           world.runUntil(until);
         }
         case FULL_FOLLOWER_MAILBOX -> fillFollowerMailbox();
@@ -289,7 +383,7 @@ class SilentClusterTest {
       world.runUntil(until - 1);
     }
 
-    private void writeBacklog() {
+    private void writeBacklog(Disturbance disturbance) {
       if (disturbance.needsSnapshot()) {
         // Less than a window, or the leader would send the snapshot during the partition.
         write(leader, 8, LARGE_VALUE);
@@ -303,7 +397,7 @@ class SilentClusterTest {
     private void write(long member, int count, String value) {
       for (int i = 0; i < count; i++) {
         CompletableFuture<String> write = s.put(member, "key" + i % 4, value);
-        s.awaitExactly("a write", write::isDone);
+        within(BACKLOG_ROUND_TRIPS, "a write", write::isDone);
         write.join();
       }
     }
