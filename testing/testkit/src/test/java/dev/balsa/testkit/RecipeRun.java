@@ -28,6 +28,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one seed. Nine application threads on three members, a client and a client in etcd mode
@@ -52,6 +53,12 @@ public final class RecipeRun implements AutoCloseable {
   @FunctionalInterface
   public interface Step {
     void run(Program program) throws Exception;
+  }
+
+  /** A call that returns null if its timeout elapses. */
+  @FunctionalInterface
+  public interface TimedCall<T> {
+    @Nullable T call(Duration timeout) throws InterruptedException;
   }
 
   /** One thread on one process of a member or client. */
@@ -135,6 +142,17 @@ public final class RecipeRun implements AutoCloseable {
     }
   }
 
+  /** Makes a call with a drawn timeout, and checks that no fault makes it give up early. */
+  public <T> @Nullable T withTimeout(TimedCall<T> call) throws InterruptedException {
+    Duration timeout = SeededClusters.timeout(random);
+    Duration earliest = cluster.elapsed().plus(timeout.minus(timeout.dividedBy(100)));
+    T result = call.call(timeout);
+    check(
+        result != null || cluster.elapsed().compareTo(earliest) >= 0,
+        "a call waits for its timeout of " + timeout + ", apart from the drift of its clock");
+    return result;
+  }
+
   /** Injects the faults, then checks that every step completes and no waiter or hold remains. */
   public void play(Step step) {
     cluster.setClientFaultRate(0.01);
@@ -143,14 +161,12 @@ public final class RecipeRun implements AutoCloseable {
     }
     for (int i = 0; i < FAULTS; i++) {
       pass(random.nextInt(2000, 5000));
-      victim = random.nextBoolean() ? worker : 1 + random.nextInt(HOSTS);
-      int millis = SeededClusters.faultMillis(random);
-      if (victim <= MEMBERS) {
-        strikeMember(millis, step);
-      } else {
-        strikeClient(millis, step);
+      strike(step);
+      if (random.nextInt(FAULTS) == 0) {
+        // The second of a pair interrupts the recovery from the first.
+        pass(random.nextInt(500));
+        strike(step);
       }
-      victim = 0;
     }
     isOver = true;
     cluster.setClientFaultRate(0);
@@ -167,6 +183,17 @@ public final class RecipeRun implements AutoCloseable {
     return ((EmbeddedMember) cluster.member(1))
         .store().range(RangeRequest.range(Bytes.utf8("/"), KeyRange.NO_END)).kvs().stream()
             .allMatch(pair -> pair.lease() == 0 || pair.key().utf8().startsWith("/lease/"));
+  }
+
+  private void strike(Step step) {
+    victim = random.nextBoolean() ? worker : 1 + random.nextInt(HOSTS);
+    int millis = SeededClusters.faultMillis(random);
+    if (victim <= MEMBERS) {
+      strikeMember(millis, step);
+    } else {
+      strikeClient(millis, step);
+    }
+    victim = 0;
   }
 
   private void strikeClient(int millis, Step step) {

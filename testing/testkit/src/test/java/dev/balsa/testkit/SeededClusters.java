@@ -14,6 +14,7 @@ import dev.balsa.simulator.plan.LevelPlan;
 import dev.balsa.simulator.plan.Plan;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testing.TestConfiguration;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -77,5 +78,19 @@ public final class SeededClusters {
     return random.nextInt(16) == 0
         ? Seeds.around(random, SESSION_MILLIS)
         : Seeds.around(random, ELECTION_MILLIS, REQUEST_MILLIS, LEASE_MILLIS, LEASE_MILLIS);
+  }
+
+  /**
+   * Draws a positive duration for a recipe or a read, from either side of the timeout of an
+   * election, a request or a lease.
+   */
+  public static Duration duration(RandomGenerator random) {
+    int millis = Seeds.around(random, ELECTION_MILLIS, REQUEST_MILLIS, LEASE_MILLIS);
+    return Duration.ofMillis(Math.max(1, millis));
+  }
+
+  /** Like {@link #duration}, but sometimes zero. */
+  public static Duration timeout(RandomGenerator random) {
+    return random.nextInt(8) == 0 ? Duration.ZERO : duration(random);
   }
 }

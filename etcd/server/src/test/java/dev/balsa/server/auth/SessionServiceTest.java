@@ -26,6 +26,7 @@ import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TakeRequest;
+import dev.balsa.kv.responses.AddResponse;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.node.sessions.SessionLimits;
@@ -36,10 +37,12 @@ import dev.balsa.server.TestSettings;
 import dev.balsa.server.TextClient;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.rpc.Protos;
+import dev.balsa.testing.Seeds;
 import dev.balsa.testing.TestConfiguration;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -223,18 +226,34 @@ class SessionServiceTest {
     long lastIndex = served.local.node().status().appliedIndex();
     if (TestConfiguration.CURRENT.upgraded()) {
       // No level is above this one.
-      root.send(putAtLevel(ClusterLevel.TEST));
+      root.send(atLevel(ClusterLevel.TEST, PutRequest.of(Z, Z)));
       assertThat(served.member().store().view().get(Z)).isNotNull();
       return;
     }
     for (int level : new int[] {ClusterLevel.LATEST + 1, ClusterLevel.TEST}) {
-      assertThatThrownBy(() -> root.send(putAtLevel(level)))
+      assertThatThrownBy(() -> root.send(atLevel(level, PutRequest.of(Z, Z))))
           .isInstanceOfSatisfying(
               ClientException.class,
               e -> assertThat(e.code()).isEqualTo(Status.Code.FAILED_PRECONDITION))
           .hasMessageContainingAll("needs cluster level " + level, "balsa upgrade");
     }
     assertThat(served.local.node().status().appliedIndex()).isEqualTo(lastIndex);
+  }
+
+  /** This build decodes every level, so other tests accept a result that an older client cannot. */
+  @Test
+  void resultHasTheLevelOfTheClientWhateverTheLevelOfTheCluster() {
+    SplittableRandom random = new SplittableRandom(Seeds.FIRST);
+    Client root = open("root");
+    long revision = served.member().store().view().revision();
+    for (; root.number <= 20; root.number++) {
+      int level = random.nextBoolean() ? ClusterLevel.FIRST : TestSettings.BUILD.highestLevel();
+      Bytes sum = Commands.encodeResponse(level, new AddResponse(++revision, root.number));
+      for (boolean isResent : List.of(false, true)) {
+        assertThat(root.send(atLevel(level, new AddRequest(Z, 1))))
+            .isEqualTo(new SessionResult.Done(sum, isResent));
+      }
+    }
   }
 
   @Test
@@ -271,9 +290,9 @@ class SessionServiceTest {
     }
   }
 
-  private static ExecuteRequest.Builder putAtLevel(int level) {
-    byte[] request = Commands.encodeRequest(PutRequest.of(Z, Z)).toArray();
-    request[0] = (byte) level;
-    return ExecuteRequest.newBuilder().setStore(ByteString.copyFrom(request));
+  private static ExecuteRequest.Builder atLevel(int level, Request request) {
+    byte[] encoded = Commands.encodeRequest(request).toArray();
+    encoded[0] = (byte) level;
+    return ExecuteRequest.newBuilder().setStore(ByteString.copyFrom(encoded));
   }
 }

@@ -1,7 +1,6 @@
 package dev.balsa.testkit.recipes;
 
-import static java.time.Duration.ofMillis;
-import static java.time.Duration.ofSeconds;
+import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.Balsa;
@@ -131,7 +130,7 @@ class DataSeedsTest {
           queue.put(next.incrementAndGet());
         } else {
           pending.incrementAndGet();
-          Optional.ofNullable(queue.poll(ofSeconds(2))).ifPresent(taken::add);
+          Optional.ofNullable(run.withTimeout(queue::poll)).ifPresent(taken::add);
           pending.decrementAndGet();
         }
       });
@@ -159,7 +158,7 @@ class DataSeedsTest {
       run.play(program -> {
         DistributedMap<String, Long> map = program.balsa.map("m", Long.class);
         String key = "" + names.incrementAndGet();
-        Duration timeToLive = ofMillis(run.random.nextInt(1, 6000));
+        Duration timeToLive = SeededClusters.duration(run.random);
         Duration earliest = run.cluster.elapsed().plus(timeToLive);
         map.put(key, 1L, timeToLive);
         while (map.local(key).value() != null) {
@@ -220,25 +219,28 @@ class DataSeedsTest {
   void nearCache(long seed) {
     try (RecipeRun run = new RecipeRun(seed)) {
       Map<Balsa, DistributedMap<String, Long>> caches = new HashMap<>();
+      Map<Balsa, Duration> bounds = new HashMap<>();
       Map<Balsa, Long> seen = new HashMap<>();
-      TreeMap<Duration, Long> completed = new TreeMap<>(Map.of(ofSeconds(-9), 0L));
+      TreeMap<Duration, Long> completed = new TreeMap<>(Map.of(ofMinutes(-1), 0L));
       run.cluster.member(1).map("m", Long.class).put("x", 0L);
       run.play(program -> {
+        Duration bound =
+            bounds.computeIfAbsent(program.balsa, balsa -> SeededClusters.duration(run.random));
         var near =
-            caches.computeIfAbsent(
-                program.balsa, balsa -> balsa.map("m", Long.class).near(ofSeconds(1)));
+            caches.computeIfAbsent(program.balsa, balsa -> balsa.map("m", Long.class).near(bound));
         if (run.random.nextBoolean()) {
           long written = near.compute("x", number -> number + 1);
           seen.merge(program.balsa, written, Math::max);
           completed.put(run.cluster.elapsed(), written);
         }
         long known = seen.getOrDefault(program.balsa, 0L);
-        long old = completed.floorEntry(run.cluster.elapsed().minusMillis(1010)).getValue();
+        Duration boundWithDrift = bound.plus(bound.dividedBy(100));
+        long old = completed.floorEntry(run.cluster.elapsed().minus(boundWithDrift)).getValue();
         long read = near.get("x");
         assertThat(read)
             .as("reads show own writes and are monotonic")
             .isGreaterThanOrEqualTo(known);
-        assertThat(read).as("reads are at most a second old").isGreaterThanOrEqualTo(old);
+        assertThat(read).as("reads are no older than the bound").isGreaterThanOrEqualTo(old);
         seen.merge(program.balsa, read, Math::max);
       });
     }

@@ -1,6 +1,5 @@
 package dev.balsa.testkit.recipes;
 
-import static java.time.Duration.ofSeconds;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,11 +10,14 @@ import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.DistributedReadWriteLock;
+import dev.balsa.recipes.DistributedSemaphore;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.RecipeRun.Program;
+import dev.balsa.testkit.SeededClusters;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -70,9 +72,7 @@ class HoldSeedsTest {
 
   private static @Nullable Hold acquire(RecipeRun run, DistributedLock lock)
       throws InterruptedException {
-    return run.random.nextBoolean()
-        ? lock.acquire()
-        : lock.tryAcquire(ofSeconds(run.random.nextInt(3)));
+    return run.random.nextBoolean() ? lock.acquire() : run.withTimeout(lock::tryAcquire);
   }
 
   @ParameterizedTest
@@ -143,7 +143,12 @@ class HoldSeedsTest {
       Holders holders = new Holders(4);
       run.play(program -> {
         int permits = 1 + run.random.nextInt(3);
-        holders.work(program, program.balsa.semaphore("s", 4).acquire(permits), permits);
+        DistributedSemaphore semaphore = program.balsa.semaphore("s", 4);
+        Hold hold =
+            run.random.nextBoolean()
+                ? semaphore.acquire(permits)
+                : run.withTimeout(timeout -> semaphore.tryAcquire(permits, timeout));
+        holders.work(program, hold, permits);
       });
       assertThat(run.cluster.member(1).semaphore("s", 4).available()).isEqualTo(4);
     }
@@ -202,7 +207,7 @@ class HoldSeedsTest {
               isInCallback.set(false);
             }
           });
-          for (int i = 0; i < 2 && election.waitUntilLeader(ofSeconds(4)) != null; i++) {
+          for (int i = 0; i < 2 && run.withTimeout(election::waitUntilLeader) != null; i++) {
             program.work();
             election.resign();
           }
@@ -231,7 +236,8 @@ class HoldSeedsTest {
         long present = most.keySet().stream().filter(Program::isAlive).count();
         most.replaceAll((party, before) -> Math.max(before, present));
         try {
-          long round = program.balsa.barrier("b", parties).await(ofSeconds(4));
+          long round =
+              program.balsa.barrier("b", parties).await(SeededClusters.timeout(run.random));
           assertThat(most.get(program))
               .as("all parties waited at one moment")
               .isGreaterThanOrEqualTo(parties);
@@ -257,16 +263,19 @@ class HoldSeedsTest {
         DistributedQueue<Long> queue = program.balsa.queue("q", Long.class);
         if (run.random.nextInt(5) < 2) {
           long element = next.incrementAndGet();
-          queue.put(element, ofSeconds(run.random.nextInt(-6, 6)));
+          Duration delay = SeededClusters.timeout(run.random);
+          queue.put(element, run.random.nextBoolean() ? delay : delay.negated());
           completed.add(element);
           return;
         }
-        try (Delivery<Long> job = queue.receive(ofSeconds(2))) {
+        try (Delivery<Long> job = run.withTimeout(queue::receive)) {
           if (job != null) {
             holders.computeIfAbsent(job.value(), first -> new Holders(1)).add(program, job, 1);
             program.sleep(500);
             if (run.random.nextInt(4) > 0) {
               ship(program, job);
+            } else if (run.random.nextBoolean()) {
+              job.redeliverAfter(SeededClusters.timeout(run.random));
             }
           }
         }

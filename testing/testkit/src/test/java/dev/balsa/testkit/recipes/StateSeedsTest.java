@@ -1,6 +1,5 @@
 package dev.balsa.testkit.recipes;
 
-import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.Balsa;
@@ -14,6 +13,7 @@ import dev.balsa.recipes.Subscription;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.RecipeRun.Program;
+import dev.balsa.testkit.SeededClusters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -119,7 +119,7 @@ class StateSeedsTest {
   private static void disturb(RecipeRun run, DistributedMap<String, Long> map, String key) {
     switch (run.random.nextInt(5)) {
       case 0 -> map.put(key, 0L);
-      case 1 -> map.put(key, 0L, ofSeconds(1));
+      case 1 -> map.put(key, 0L, SeededClusters.duration(run.random));
       case 2 -> map.compute(key, value -> 0L);
       case 3 -> map.remove(key);
       default -> map.clear();

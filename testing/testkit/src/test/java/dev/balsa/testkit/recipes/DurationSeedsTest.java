@@ -1,0 +1,238 @@
+package dev.balsa.testkit.recipes;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.Balsa;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.recipes.LeaderElection;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
+import dev.balsa.testing.Seeds;
+import dev.balsa.testkit.RecipeRun;
+import dev.balsa.testkit.SeededClusters;
+import dev.balsa.testkit.TestCluster;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Checks that a duration means the same on both sides of the library's own timeouts. Nothing may
+ * fail here, whereas a run with faults must accept a call that fails or is late.
+ */
+@FaultsTest
+@QuickTest
+class DurationSeedsTest {
+  /** The time for the requests of a call. */
+  private static final int SLACK_MILLIS = 300;
+
+  private enum Wait {
+    LOCK,
+    READ_LOCK,
+    SEMAPHORE,
+    ELECTION,
+    POLL,
+    RECEIVE,
+    LATCH,
+    BARRIER
+  }
+
+  private enum Delay {
+    PUT,
+    PUT_IF_ABSENT,
+    COMPUTE,
+    ELEMENT,
+    REDELIVERY
+  }
+
+  /** A member, a client and a client in etcd mode, on which all cases run at the same time. */
+  private static final class Run implements AutoCloseable {
+    final TestCluster cluster;
+    final SplittableRandom random;
+    final List<Balsa> instances;
+    private final Map<String, CompletableFuture<?>> cases = new LinkedHashMap<>();
+
+    Run(long seed) {
+      cluster = SeededClusters.start(3, seed);
+      random = new SplittableRandom(seed);
+      cluster.leader();
+      instances = List.of(cluster.member(1), cluster.client(), cluster.etcdClient());
+    }
+
+    void start(Balsa balsa, String what, Callable<?> body) {
+      cases.put(cases.size() + ": " + what + " on " + balsa, balsa.async(body));
+    }
+
+    long millis() {
+      return cluster.elapsed().toMillis();
+    }
+
+    void finish() {
+      for (int i = 0; i < 60 && !cases.values().stream().allMatch(each -> each.isDone()); i++) {
+        cluster.advance(ofMillis(1000));
+      }
+      cases.forEach((what, outcome) -> {
+        assertThat(outcome).as(what).isDone();
+        if (outcome.isCompletedExceptionally()) {
+          throw new AssertionError(what, outcome.exceptionNow());
+        }
+      });
+    }
+
+    @Override
+    public void close() {
+      cluster.close();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void waitEndsWithItsEventOrItsTimeout(long seed) {
+    try (Run run = new Run(seed)) {
+      Balsa other = run.cluster.member(2);
+      for (Wait wait : Wait.values()) {
+        for (Balsa balsa : run.instances) {
+          String name = wait.name() + run.instances.indexOf(balsa);
+          Duration timeout = SeededClusters.timeout(run.random);
+          Duration event = SeededClusters.duration(run.random);
+          Callable<?> body =
+              () -> {
+                AutoCloseable obstacle = obstruct(wait, other, name);
+                long start = run.millis();
+                Callable<?> removal =
+                    () -> {
+                      other.sleep(event);
+                      obstacle.close();
+                      return name;
+                    };
+                var unused = other.async(removal);
+                Duration cause = succeeds(wait, balsa, name, timeout) ? event : timeout;
+                return assertThat(run.millis() - start)
+                    .isGreaterThanOrEqualTo(cause.toMillis())
+                    .isLessThan(Math.min(event.toMillis(), timeout.toMillis()) + SLACK_MILLIS);
+              };
+          run.start(balsa, wait + " for " + timeout + " with an event after " + event, body);
+        }
+      }
+      run.finish();
+    }
+  }
+
+  /** Makes a wait block until the result is closed. */
+  private static AutoCloseable obstruct(Wait wait, Balsa balsa, String name)
+      throws InterruptedException {
+    return switch (wait) {
+      case LOCK -> balsa.lock(name).acquire();
+      case READ_LOCK -> balsa.readWriteLock(name).writeLock().acquire();
+      case SEMAPHORE -> balsa.semaphore(name, 1).acquire(1);
+      case ELECTION -> {
+        LeaderElection election = balsa.election(name).campaign();
+        assertThat(election.waitUntilLeader(ofMinutes(1))).isNotNull();
+        yield election;
+      }
+      case POLL, RECEIVE -> () -> balsa.queue(name, Long.class).put(1L);
+      case LATCH -> () -> balsa.latch(name, 1).countDown();
+      case BARRIER -> () -> balsa.barrier(name, 2).await();
+    };
+  }
+
+  private static boolean succeeds(Wait wait, Balsa balsa, String name, Duration timeout)
+      throws InterruptedException {
+    return switch (wait) {
+      case LOCK -> balsa.lock(name).tryAcquire(timeout) != null;
+      case READ_LOCK -> balsa.readWriteLock(name).readLock().tryAcquire(timeout) != null;
+      case SEMAPHORE -> balsa.semaphore(name, 1).tryAcquire(1, timeout) != null;
+      case ELECTION -> balsa.election(name).campaign().waitUntilLeader(timeout) != null;
+      case POLL -> balsa.queue(name, Long.class).poll(timeout) != null;
+      case RECEIVE -> balsa.queue(name, Long.class).receive(timeout) != null;
+      case LATCH -> balsa.latch(name, 1).await(timeout);
+      case BARRIER -> {
+        try {
+          yield balsa.barrier(name, 2).await(timeout) == 1;
+        } catch (TimeoutException elapsed) {
+          yield false;
+        }
+      }
+    };
+  }
+
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void delayIsExceededByAtMostTwoSecondsAndOnePercent(long seed) {
+    try (Run run = new Run(seed)) {
+      for (Delay delay : Delay.values()) {
+        for (Balsa balsa : run.instances) {
+          Duration duration = SeededClusters.duration(run.random);
+          long millis = duration.toMillis();
+          Callable<?> body =
+              () -> {
+                long start = run.millis();
+                sitOut(delay, balsa, delay.name() + run.instances.indexOf(balsa), duration);
+                return assertThat(run.millis() - start)
+                    .isBetween(millis, millis + 2000 + millis / 100 + SLACK_MILLIS);
+              };
+          run.start(balsa, delay + " for " + duration, body);
+        }
+      }
+      run.finish();
+    }
+  }
+
+  /** Writes an entry or an element, and returns when it has expired or is due. */
+  private static void sitOut(Delay delay, Balsa balsa, String name, Duration duration)
+      throws InterruptedException {
+    var map = balsa.map(name, Long.class);
+    var queue = balsa.queue(name, Long.class);
+    switch (delay) {
+      case PUT -> map.put("k", 1L, duration);
+      case PUT_IF_ABSENT -> map.putIfAbsent("k", 1L, duration);
+      case COMPUTE -> map.compute("k", absent -> 1L, duration);
+      case ELEMENT -> queue.put(1L, duration);
+      case REDELIVERY -> {
+        queue.put(1L);
+        queue.receive().redeliverAfter(duration);
+      }
+    }
+    if (delay == Delay.ELEMENT || delay == Delay.REDELIVERY) {
+      assertThat(queue.take()).isOne();
+    }
+    while (map.get("k") != null) {
+      balsa.sleep(ofMillis(100));
+    }
+  }
+
+  /** The caches of an instance share what they know about the age of its copy. */
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void nearCacheFailsOnceItIsCutOffForLongerThanItsBound(long seed) {
+    try (Run run = new Run(seed)) {
+      for (Balsa balsa : run.instances) {
+        assertThat(balsa.map("m", Long.class).near(ofMillis(1)).get("k")).isNull();
+      }
+      run.cluster.isolate(1);
+      run.instances.stream().skip(1).forEach(run.cluster::isolate);
+      for (int i = 0; i < 30; i++) {
+        Balsa balsa = run.instances.get(i % 3);
+        Duration bound = SeededClusters.duration(run.random);
+        Duration age = ofMillis(Seeds.above(run.random, (int) bound.toMillis()) + SLACK_MILLIS);
+        Callable<?> body =
+            () -> {
+              balsa.sleep(age);
+              return assertThatThrownBy(() -> balsa.map("m", Long.class).near(bound).get("k"))
+                  .isInstanceOf(RejectedException.class);
+            };
+        run.start(balsa, "a bound of " + bound + " after " + age, body);
+      }
+      run.finish();
+    }
+  }
+}
