@@ -42,8 +42,9 @@ var model = porcupine.Model{
 	},
 }
 
-// generate runs clients against registers that sometimes forget their last change.
-func generate(random *rand.Rand) (lines []string, history []porcupine.Operation) {
+// generate runs clients against two registers. One operation sees an outdated value and so gets the given
+// kind of response. That alone decides the verdict, which depends on the operations that overlap it.
+func generate(random *rand.Rand, anomaly string) (lines []string, history []porcupine.Operation) {
 	pick := func(words ...string) string { return words[random.IntN(len(words))] }
 	record := func(process int, kind string, in input, value string) {
 		lines = append(lines, fmt.Sprintf("{:process %d, :type :%s, :f :%s, :key %q, :value %q}\n",
@@ -78,10 +79,13 @@ func generate(random *rand.Rand) (lines []string, history []porcupine.Operation)
 			op.Return = int64(len(lines))
 			record(client, response[0], in, response[1])
 		} else {
-			if random.IntN(8) == 0 {
-				state[in.key] = previous[in.key]
-			}
 			next, response := apply(state[in.key], in)
+			if written, stale := apply(previous[in.key], in); stale != response && in.f+" "+stale[0] == anomaly {
+				next, response, anomaly = state[in.key], stale, ""
+				if in.f == "cas" && stale[0] == "ok" {
+					next = written
+				}
+			}
 			if next != state[in.key] {
 				previous[in.key], state[in.key] = state[in.key], next
 			}
@@ -108,7 +112,7 @@ func main() {
 	words := map[bool]string{true: "linearizable", false: "not-linearizable"}
 	var verdicts []string
 	for len(verdicts) < histories {
-		lines, history := generate(random)
+		lines, history := generate(random, []string{"get ok", "cas ok", "cas fail"}[len(verdicts)%3])
 		// The verdicts alternate, so that both are equally frequent.
 		if verdict := porcupine.CheckOperations(model, history); verdict == (len(verdicts)%2 == 0) {
 			name := fmt.Sprintf("%02d.edn", len(verdicts)+1)
