@@ -88,7 +88,7 @@ public final class SimNetwork {
     return links[(int) MemberId.number(from)][(int) MemberId.number(to)];
   }
 
-  /** Called when a leader starts to send a snapshot, or a member is asked for one. */
+  /** Called when a leader starts to send a snapshot. */
   void transferStarts(long from, long to) {
     link(from, to).chunks.transferStarts();
   }
@@ -211,7 +211,7 @@ public final class SimNetwork {
       }
     } else {
       if (message instanceof PeerMessage.SnapshotRequest) {
-        transferStarts(to, from);
+        link(to, from).chunks.requested();
       }
       receiver.receive(from, message);
     }

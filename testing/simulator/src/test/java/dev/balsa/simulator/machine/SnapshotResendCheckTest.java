@@ -44,6 +44,21 @@ class SnapshotResendCheckTest {
     assertResendIsRejected(6);
   }
 
+  @Test
+  void receiverMayRequestEachSnapshotOnlyAFewTimes() {
+    for (long index = 5; index <= 6; index++) {
+      for (int i = 0; i <= SnapshotResendCheck.REQUESTED_TRANSFERS_MAX; i++) {
+        check.requested();
+        deliver(chunk(index, 0, 10));
+        check.requested(); // The transfer continues, so this one does not count.
+        deliver(chunk(index, 10, 10));
+      }
+    }
+    check.requested();
+    assertThatThrownBy(() -> deliver(chunk(6, 0, 10)))
+        .hasMessageContaining("member 2 keeps requesting the snapshot at entry 6");
+  }
+
   private void assertResendIsRejected(long index) {
     assertThatThrownBy(() -> check.sent(1, 2, chunk(index, 10, 10)))
         .hasMessageContaining("byte 10 of the snapshot at entry " + index + " again");
