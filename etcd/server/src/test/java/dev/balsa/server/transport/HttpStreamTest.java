@@ -36,7 +36,6 @@ class HttpStreamTest {
   private static final byte[] CANCEL = {0, 0, 0, 8};
   private static final byte[] NO_WINDOW = {0, 4, 0, 0, 0, 0};
   private static final String WATCH = "{\"create_request\":{\"key\":\"YQ==\"}}";
-  private static final String KEY = "{\"key\":\"YQ==\"}";
 
   private final DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder();
 

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class MemberOptionsTest {
   private static final int SEEDS = Effort.choose(2, 20, 500);
 
-  private enum Start {
+  enum Start {
     NEW,
     RESTARTED,
     JOINING,

@@ -78,7 +78,7 @@ class DurationSeedsTest {
 
     void finish() {
       for (int i = 0; i < 60 && !cases.values().stream().allMatch(each -> each.isDone()); i++) {
-        cluster.advance(ofMillis(1000));
+        cluster.advance(Duration.ofSeconds(1));
       }
       cases.forEach((what, outcome) -> {
         assertThat(outcome).as(what).isDone();
