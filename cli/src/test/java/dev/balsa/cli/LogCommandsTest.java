@@ -19,6 +19,7 @@ import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotWriter;
 import dev.balsa.node.sessions.SessionCommand;
 import dev.balsa.node.sessions.SessionLimits;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -118,6 +119,7 @@ class LogCommandsTest {
   }
 
   @Test
+  @FaultsTest
   void flippedBitExitsWith5AndIsLocated() throws IOException {
     Path directory = cutLog();
     Path segment;

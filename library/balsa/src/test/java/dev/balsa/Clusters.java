@@ -31,15 +31,15 @@ public final class Clusters {
             Await.LONG_MILLIS,
             node.timeouts().retryMillis(),
             Await.CAPPED_MILLIS,
-            60_000);
+            Await.CAPPED_MILLIS);
     NetLimits.Timeouts times =
         new NetLimits.Timeouts(
             net.timeouts().overtakeMillis(),
-            60_000,
-            60_000,
+            Await.CAPPED_MILLIS,
+            Await.CAPPED_MILLIS,
             net.timeouts().pingMillis(),
             Await.CAPPED_MILLIS,
-            60_000);
+            Await.CAPPED_MILLIS);
     return base.withNode(new NodeLimits(node.queues(), node.applyBytesMax(), timeouts))
         .withNet(new NetLimits(net.sizes(), times, net.retries(), net.handshakes()))
         .withMemory(

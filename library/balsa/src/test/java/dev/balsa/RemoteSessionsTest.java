@@ -36,6 +36,7 @@ import dev.balsa.node.sessions.SessionResult.Opened;
 import dev.balsa.node.sessions.SessionResult.Reason;
 import dev.balsa.node.sessions.SessionResult.Rejected;
 import dev.balsa.node.sessions.Sessions;
+import dev.balsa.testing.FaultsTest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -88,6 +89,23 @@ class RemoteSessionsTest {
 
   private Bytes write(RemoteSessions.Id id, long number, Request request) {
     return member.write(id, number, 1, request, Caller.ANONYMOUS, Origin.UNKNOWN);
+  }
+
+  /** Unlike the tests of the server, this does not depend on the level that the seed draws. */
+  @Test
+  void resultHasTheLevelOfTheClientForEveryPairOfLevels() {
+    var response = new AddResponse(2, 1);
+    for (int cluster : List.of(ClusterLevel.LATEST, ClusterLevel.TEST)) {
+      for (int client : List.of(ClusterLevel.FIRST, cluster)) {
+        for (boolean repeated : List.of(false, true)) {
+          var applied =
+              new SessionResult.Done(Commands.encodeResponse(cluster, response), repeated);
+          assertThat(SessionResult.decode(RemoteSessions.resultAt(client, applied.encode())))
+              .isEqualTo(
+                  new SessionResult.Done(Commands.encodeResponse(client, response), repeated));
+        }
+      }
+    }
   }
 
   @Test
@@ -282,6 +300,7 @@ class RemoteSessionsTest {
 
   /** An exception from {@code apply} would stop every member. */
   @Test
+  @FaultsTest
   void mutatedRequestsAreRejectedOrApplied() {
     List<Request> samples =
         List.of(

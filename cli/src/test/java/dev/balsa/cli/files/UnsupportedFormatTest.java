@@ -21,6 +21,7 @@ import dev.balsa.log.snapshots.SnapshotHeader;
 import dev.balsa.log.snapshots.SnapshotWriter;
 import dev.balsa.server.ExitCode;
 import dev.balsa.testing.Ports;
+import dev.balsa.testing.SystemTest;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -66,6 +67,7 @@ class UnsupportedFormatTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"identity.a", "identity.b", ".segment", ".snap", ".files"})
+  @SystemTest
   void everyCommandRejectsANewerFileAndChangesNothing(String suffix) throws IOException {
     setNewerVersion(data, suffix);
     Map<Path, Integer> before = hashes();

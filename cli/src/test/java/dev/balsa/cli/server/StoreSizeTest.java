@@ -9,6 +9,7 @@ import dev.balsa.etcd.rpc.CompactionRequest;
 import dev.balsa.etcd.rpc.StatusRequest;
 import dev.balsa.etcd.rpc.StatusResponse;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class StoreSizeTest {
   @Test
+  @SystemTest
   void statusCountsCompactedDataThatIsInTablesUpToNinetyPercentOfTheQuota(@TempDir Path directory) {
     try (Fixture member =
             Fixture.start(directory, "--store-memory-bytes=0", "--quota-backend-bytes=1100000");

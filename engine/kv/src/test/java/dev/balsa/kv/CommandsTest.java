@@ -11,6 +11,7 @@ import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.testing.FaultsTest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -83,6 +84,7 @@ class CommandsTest {
   }
 
   @Test
+  @FaultsTest
   void corruptBytesDecodeOrAreRejected() {
     Random random = new Random(3);
     Fixtures.Requests requests = new Fixtures.Requests(3);
@@ -104,6 +106,7 @@ class CommandsTest {
   }
 
   @Test
+  @FaultsTest
   void randomBytesDecodeOrAreRejected() {
     Random random = new Random(4);
     for (int i = 0; i < 100_000; i++) {

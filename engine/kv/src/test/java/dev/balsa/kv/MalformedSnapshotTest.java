@@ -18,6 +18,7 @@ import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.table.Mark;
+import dev.balsa.testing.FaultsTest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -87,6 +88,7 @@ class MalformedSnapshotTest {
   }
 
   @Test
+  @FaultsTest
   void largestValueRoundTrips() throws IOException {
     Bytes longest = Bytes.wrap(new byte[64 << 20]);
     Store store = new Store();

@@ -40,11 +40,11 @@ class PastRevisionTest {
 
   @Test
   void oneShortHistory() {
-    readsMatchCopiesAndCostTheSameWithTables(1, 900, 5, 64);
+    readsMatchCopiesAndCostTheSameWithTables(2, 1500, 40, 64);
   }
 
   @ParameterizedTest
-  @CsvSource({"2, 1500, 40, 64", "3, 10000, 1000, 256"})
+  @CsvSource({"1, 900, 5, 64", "3, 10000, 1000, 256"})
   @FaultsTest
   void readsMatchCopiesAndCostTheSameWithTables(
       long seed, int steps, int spillChanges, int blockBytes) {

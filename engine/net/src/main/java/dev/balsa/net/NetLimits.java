@@ -63,12 +63,12 @@ public record NetLimits(Sizes sizes, Timeouts timeouts, Retries retries, Handsha
    *
    * @param overtakeMillis how long an urgent message waits behind messages with payloads before it
    *     overtakes them; 0 to 60,000; the default is 10
-   * @param connectMillis the TCP connect timeout; 10 to 60,000; the default is 1,000
-   * @param handshakeMillis the handshake timeout; 10 to 60,000; the default is 5,000
+   * @param connectMillis the TCP connect timeout; 10 to 600,000; the default is 1,000
+   * @param handshakeMillis the handshake timeout; 10 to 600,000; the default is 5,000
    * @param pingMillis the keepalive interval; 5 to 60,000; the default is 500
    * @param idleMillis the time without incoming data after which a connection is closed; twice
    *     {@code pingMillis} to 600,000; the default is 3,000
-   * @param closeMillis the timeout for {@link dev.balsa.net.tcp.TcpTransport#close}; 10 to 60,000;
+   * @param closeMillis the timeout for {@link dev.balsa.net.tcp.TcpTransport#close}; 10 to 600,000;
    *     the default is 2,000
    */
   public record Timeouts(
@@ -81,11 +81,11 @@ public record NetLimits(Sizes sizes, Timeouts timeouts, Retries retries, Handsha
     /** Validates the ranges. */
     public Timeouts {
       Check.range("overtakeMillis", overtakeMillis, 0, 60_000);
-      Check.range("connectMillis", connectMillis, 10, 60_000);
-      Check.range("handshakeMillis", handshakeMillis, 10, 60_000);
+      Check.range("connectMillis", connectMillis, 10, 600_000);
+      Check.range("handshakeMillis", handshakeMillis, 10, 600_000);
       Check.range("pingMillis", pingMillis, 5, 60_000);
       Check.range("idleMillis", idleMillis, 2L * pingMillis, 600_000);
-      Check.range("closeMillis", closeMillis, 10, 60_000);
+      Check.range("closeMillis", closeMillis, 10, 600_000);
     }
   }
 

@@ -79,7 +79,7 @@ public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts)
    * @param closeTimeoutMillis how long closing waits for the threads to exit, and before that for
    *     the last snapshot of a state with files; 10 to 600,000; the default is 5,000
    * @param transferTimeoutMillis how long a closing leader waits for leadership transfer; 0 (no
-   *     transfer) to 60,000; the default is 2,000
+   *     transfer) to 600,000; the default is 2,000
    */
   @RecordBuilder
   public record Timeouts(
@@ -95,7 +95,7 @@ public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts)
       Check.range("changeTimeoutMillis", changeTimeoutMillis, 10, 86_400_000);
       Check.range("retryMillis", retryMillis, 1, 10_000);
       Check.range("closeTimeoutMillis", closeTimeoutMillis, 10, 600_000);
-      Check.range("transferTimeoutMillis", transferTimeoutMillis, 0, 60_000);
+      Check.range("transferTimeoutMillis", transferTimeoutMillis, 0, 600_000);
     }
   }
 

@@ -43,8 +43,8 @@ class LimitsTest {
         .hasMessage("applyBytesMax is 1023; it must be from 1024 to 1073741824");
     assertThatThrownBy(() -> new Timeouts(10, 10, 0, 10, 0))
         .hasMessage("retryMillis is 0; it must be from 1 to 10000");
-    assertThatThrownBy(() -> DEFAULT.withTransferTimeout(60_001))
-        .hasMessage("transferTimeoutMillis is 60001; it must be from 0 to 60000");
+    assertThatThrownBy(() -> DEFAULT.withTransferTimeout(600_001))
+        .hasMessage("transferTimeoutMillis is 600001; it must be from 0 to 600000");
   }
 
   @Test

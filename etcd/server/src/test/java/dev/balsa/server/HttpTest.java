@@ -37,6 +37,7 @@ class HttpTest {
   private static final String KEY = "{\"key\":\"YQ==\"}";
 
   @Test
+  @SystemTest
   void pipelinedRequestsGetResponsesInOrder() throws InterruptedException {
     try (TestServer served = new TestServer();
         RawHttp http = served.connect()) {

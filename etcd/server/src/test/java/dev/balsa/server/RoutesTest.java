@@ -112,6 +112,7 @@ class RoutesTest {
   }
 
   @Test
+  @SystemTest
   void gatesEveryClientRouteThroughoutLifecycle() throws IOException {
     // The store predates the enabling of authentication, and the member cannot catch up yet.
     served.loseQuorum();

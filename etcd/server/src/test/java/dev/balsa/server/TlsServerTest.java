@@ -270,6 +270,7 @@ class TlsServerTest {
   }
 
   @Test
+  @SystemTest
   void unreadLargeResponsesDoNotBlockWatchOnSameConnection() throws Exception {
     try (GrpcTestServer plain = new GrpcTestServer();
         ApiServer server = serve(plain.served, false);

@@ -3,6 +3,7 @@ package dev.balsa.playground;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Mark;
+import dev.balsa.testing.FaultsTest;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -115,6 +116,7 @@ final class SeedsTest {
   }
 
   @Test
+  @FaultsTest
   void sameSeedGivesSameDigest() {
     for (long seed = SeedResult.FIRST; seed < SeedResult.FIRST + 10; seed++) {
       assertThat(SeedResult.lines()).contains(Digests.line(seed, Digests.play(seed)));

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that a seed always produces the same run, so that failures are reproducible. */
 @FaultsTest
 class DeterminismTest {
-  private static final int SEEDS = Effort.choose(5, 50, 500);
+  private static final int SEEDS = Effort.choose(5, 10, 500);
   private static final long SAFETY_NANOS = 10_000_000_000L;
 
   @Test

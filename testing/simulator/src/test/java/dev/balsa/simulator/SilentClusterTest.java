@@ -18,6 +18,7 @@ import dev.balsa.simulator.plan.MembershipPlan;
 import dev.balsa.simulator.plan.Plan;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -27,6 +28,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -63,6 +65,8 @@ class SilentClusterTest {
     NEW_LEARNER_FROM_SNAPSHOT,
     LEADERSHIP_TRANSFER,
     TRANSFER_WITH_LATE_REJECTIONS,
+    /** In a pair, the second disturbance then meets whatever remains of an earlier term. */
+    TRANSFER_AND_BACK,
     LEADER_CRASH,
     DEPOSED_LEADER_RETURNS,
     APPLIER_BACKLOG,
@@ -129,6 +133,12 @@ class SilentClusterTest {
       }
     }
     return tests.stream();
+  }
+
+  @Test
+  @QuickTest
+  void onePairOfDisturbances() {
+    check(1, Disturbance.TRANSFER_AND_BACK, Disturbance.LEADERSHIP_TRANSFER);
   }
 
   /** The second disturbance begins while the cluster is recovering from the first. */
@@ -339,6 +349,7 @@ class SilentClusterTest {
           world.network().clog(leader, third, world.nowNanos() + 10 * ROUND_TRIP_NANOS);
           var _ = LeadershipSteps.transfer(s, leader, follower);
         }
+        case TRANSFER_AND_BACK -> transferAndBack();
         case LEADER_CRASH -> {
           s.kill(leader);
           awaitLeaderAmong(s.others(leader));
@@ -359,6 +370,18 @@ class SilentClusterTest {
         }
         case FULL_FOLLOWER_MAILBOX -> fillFollowerMailbox();
         case FULL_LEADER_MAILBOX -> fillLeaderMailbox();
+      }
+    }
+
+    private void transferAndBack() {
+      // Each read takes a round, so the first term's counters exceed those of the last.
+      for (int i = 0; i < 10; i++) {
+        within(BACKLOG_ROUND_TRIPS, "a read", s.get(leader, "x")::isDone);
+      }
+      for (long target : List.of(follower, leader)) {
+        var _ = LeadershipSteps.transfer(s, s.leader(), target);
+        within(BACKLOG_ROUND_TRIPS, "the transfer", () -> s.leads(target));
+        write(target, 1, "v");
       }
     }
 

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import dev.balsa.Balsa;
 import dev.balsa.exception.RequestFailedException;
+import dev.balsa.testing.SystemTest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -186,6 +187,7 @@ class ApplicationRunTest {
   }
 
   @Test
+  @SystemTest
   void loopThatWaitsForTheClockFails() {
     Application spinning =
         balsa -> {

@@ -10,6 +10,7 @@ import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.IdGenerator;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -140,6 +141,7 @@ class StructuresUnderFaultsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @QuickTest
   void transfersPreserveTotalBalance(long seed) {
     try (TestCluster cluster = SeededClusters.start(MEMBERS, seed)) {
       Random random = new Random(seed);

@@ -12,6 +12,7 @@ import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.TickRequest;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Rounds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ class LeaderDutiesTest {
    * and duplicated. Leases are granted at random times.
    */
   @Test
+  @FaultsTest
   void logTimeNeverChargesLeaseForTimeBeforeGrant() {
     long closest = Long.MAX_VALUE;
     for (int seed = 0; seed < 100; seed++) {

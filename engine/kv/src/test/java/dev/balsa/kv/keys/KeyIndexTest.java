@@ -12,6 +12,7 @@ import dev.balsa.kv.table.TableName.Kind;
 import dev.balsa.kv.table.TableSet;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.node.FileJob;
+import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -140,6 +141,7 @@ class KeyIndexTest {
   }
 
   @Test
+  @FaultsTest
   void headOfAQueueIsFoundWithoutReadingTheConsumedElements() {
     settings = TableSettings.of(0, new BlockCache(0));
     IntStream.range(0, 100_000).forEach(this::put);

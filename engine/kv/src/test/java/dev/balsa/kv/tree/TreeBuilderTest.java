@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,7 @@ class TreeBuilderTest {
   }
 
   @Test
+  @FaultsTest
   void nodesHaveSpareCapacity() {
     List<KeyValue> pairs = pairs(24 * 24 * 4);
     Tree tree = built(pairs);

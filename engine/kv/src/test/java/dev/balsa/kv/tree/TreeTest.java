@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -46,6 +47,7 @@ public class TreeTest {
   }
 
   @Test
+  @FaultsTest
   void orderedInsertsAndDeletesPreserveInvariants() {
     Tree tree = Tree.EMPTY;
     for (int i = 0; i < 2_500; i++) {

@@ -14,6 +14,7 @@ import dev.balsa.log.segments.CorruptionTest;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.segments.State;
 import dev.balsa.log.segments.Workload;
+import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,6 +118,7 @@ class LogScannerTest {
 
   /** P9: arbitrary file contents cause at most a clean rejection, in both recovery and scanning. */
   @Test
+  @FaultsTest
   void randomCorruptionIsRejectedCleanly() throws IOException {
     Workload workload = Workload.run(2, 30);
     List<String> names = CorruptionTest.segments(workload.disk);

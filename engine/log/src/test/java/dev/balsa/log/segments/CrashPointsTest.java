@@ -25,7 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * After a crash at any point of a run, the log opens with all acknowledged records and no invented
  * ones.
  */
-@QuickTest
 @FaultsTest
 public class CrashPointsTest {
   /**
@@ -71,6 +70,7 @@ public class CrashPointsTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, -1, -2, -4})
+  @QuickTest
   void recoversFromPowerFailureAtEveryOperation(long seed) throws IOException {
     Workload workload = Workload.run(seed, 25, seed < 0);
     MemoryDisk disk = new MemoryDisk();

@@ -145,7 +145,7 @@ class IdentityTest {
             .withLimits(Members.QUICK)
             .withKnown(knowsOne());
     // The original has two ping intervals to show that it is alive.
-    NetLimits patient = Members.quick(Members.times(10, Members.MINUTE_MILLIS));
+    NetLimits patient = Members.quick(Members.times(10, /* pingMillis= */ 60_000));
     try (Node one = new Node(members.settings(1).withLimits(patient)).start();
         Node two = node(original, knowsOne()).start()) {
       one.awaitConnected(2);

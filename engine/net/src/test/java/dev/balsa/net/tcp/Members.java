@@ -1,5 +1,7 @@
 package dev.balsa.net.tcp;
 
+import static dev.balsa.testing.Await.CAPPED_MILLIS;
+
 import dev.balsa.core.Bytes;
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
@@ -31,15 +33,10 @@ public final class Members {
   public static final Build OLD_BUILD = new Build("1.0.0", ClusterLevel.FIRST);
   public static final Build NEW_BUILD = new Build("9.0.0", ClusterLevel.TEST);
 
-  /** The maximum that {@link NetLimits.Timeouts} accepts for most timeouts. */
-  static final int MINUTE_MILLIS = 60_000;
-
   static final int ELECTION_TIMEOUT_MILLIS = 5_000;
 
   /** Longer than a busy machine stalls a thread, yet short enough for a test to wait for. */
   static final int STALL_MILLIS = 5_000;
-
-  private static final int IDLE_MILLIS = 600_000;
 
   /** Frequent pings and retries, and timeouts that a paused JVM does not reach. */
   static final NetLimits QUICK =
@@ -52,18 +49,18 @@ public final class Members {
   /** Returns times with every timeout at its maximum. */
   public static NetLimits.Timeouts times(int overtakeMillis, int pingMillis) {
     return new NetLimits.Timeouts(
-        overtakeMillis, MINUTE_MILLIS, MINUTE_MILLIS, pingMillis, IDLE_MILLIS, MINUTE_MILLIS);
+        overtakeMillis, CAPPED_MILLIS, CAPPED_MILLIS, pingMillis, CAPPED_MILLIS, CAPPED_MILLIS);
   }
 
   /** Returns times with the given idle timeout. */
   static NetLimits.Timeouts idleTimeout(int overtakeMillis, int idleMillis) {
     return new NetLimits.Timeouts(
-        overtakeMillis, MINUTE_MILLIS, MINUTE_MILLIS, 50, idleMillis, MINUTE_MILLIS);
+        overtakeMillis, CAPPED_MILLIS, CAPPED_MILLIS, 50, idleMillis, CAPPED_MILLIS);
   }
 
   /** Returns times with the given handshake timeout. */
   static NetLimits.Timeouts handshakeTimeout(int millis) {
-    return new NetLimits.Timeouts(10, MINUTE_MILLIS, millis, 50, IDLE_MILLIS, MINUTE_MILLIS);
+    return new NetLimits.Timeouts(10, CAPPED_MILLIS, millis, 50, CAPPED_MILLIS, CAPPED_MILLIS);
   }
 
   static NetLimits quick(NetLimits.Timeouts times) {

@@ -224,8 +224,8 @@ class MixedBuildsTest {
     InetSocketAddress to = members.address(2);
     try (ServerSocket server = RawPeer.listen(to)) {
       FutureTask<Bytes> call =
-          new FutureTask<>(() ->
-              calls.call(to.getHostString(), to.getPort(), Bytes.EMPTY, Members.MINUTE_MILLIS));
+          new FutureTask<>(
+              () -> calls.call(to.getHostString(), to.getPort(), Bytes.EMPTY, Await.LONG_MILLIS));
       Thread.startVirtualThread(call);
       try (RawPeer two = RawPeer.acceptTls(server, theirs)) {
         two.expect(FrameType.CALL);
@@ -254,6 +254,6 @@ class MixedBuildsTest {
   private Bytes call(Build build, Bytes request) throws IOException {
     InetSocketAddress to = members.address(1);
     return new PeerCalls(new Security.LoopbackOnly(), 0, build)
-        .call(to.getHostString(), to.getPort(), request, Members.MINUTE_MILLIS);
+        .call(to.getHostString(), to.getPort(), request, Await.LONG_MILLIS);
   }
 }

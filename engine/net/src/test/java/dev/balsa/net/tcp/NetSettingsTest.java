@@ -32,10 +32,10 @@ class NetSettingsTest {
         "overtakeMillis is -1; it must be from 0 to 60000");
     rejected(
         () -> new NetLimits.Timeouts(0, 9, 1000, 100, 1000, 10),
-        "connectMillis is 9; it must be from 10 to 60000");
+        "connectMillis is 9; it must be from 10 to 600000");
     rejected(
-        () -> new NetLimits.Timeouts(0, 1000, 60_001, 100, 1000, 10),
-        "handshakeMillis is 60001; it must be from 10 to 60000");
+        () -> new NetLimits.Timeouts(0, 1000, 600_001, 100, 1000, 10),
+        "handshakeMillis is 600001; it must be from 10 to 600000");
     rejected(
         () -> new NetLimits.Timeouts(0, 1000, 1000, 4, 1000, 10),
         "pingMillis is 4; it must be from 5 to 60000");
@@ -58,7 +58,7 @@ class NetSettingsTest {
         "handshakesPerAddressMax is 4; it must be from 1 to 3");
     rejected(
         () -> new NetLimits.Timeouts(0, 1000, 1000, 100, 1000, 9),
-        "closeMillis is 9; it must be from 10 to 60000");
+        "closeMillis is 9; it must be from 10 to 600000");
   }
 
   @Test

@@ -113,8 +113,7 @@ class TlsPeersTest {
       InetSocketAddress to = members.address(2);
       PeerCalls calls = new PeerCalls(optional, 1);
       Bytes id =
-          calls.call(
-              to.getHostString(), to.getPort(), PeerCalls.BOOTSTRAP_ID, Members.MINUTE_MILLIS);
+          calls.call(to.getHostString(), to.getPort(), PeerCalls.BOOTSTRAP_ID, Await.LONG_MILLIS);
       assertThat(id.length()).isEqualTo(Long.BYTES);
     }
   }
@@ -124,7 +123,7 @@ class TlsPeersTest {
     try (Node one = one(ca.member(1))) {
       String host = members.address(1).getHostString();
       int port = members.address(1).getPort();
-      int millis = Members.MINUTE_MILLIS;
+      int millis = Await.LONG_MILLIS;
       Bytes reply =
           new PeerCalls(new Security.Tls(ca.member(2)), 2)
               .call(host, port, PeerCalls.BOOTSTRAP_ID, millis);

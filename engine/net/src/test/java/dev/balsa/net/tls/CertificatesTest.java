@@ -68,6 +68,7 @@ class CertificatesTest {
   }
 
   @Test
+  @SystemTest
   void reportsEveryExpiryMistakeAndRenewalOnce() throws Exception {
     try (Certificates certificates =
         Certificates.load(files, null, watcher, (int) Await.TIMEOUT.toMillis(), () -> now)) {

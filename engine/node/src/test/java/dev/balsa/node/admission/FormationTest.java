@@ -7,6 +7,7 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.Build;
+import dev.balsa.testing.FaultsTest;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -151,6 +152,7 @@ class FormationTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @FaultsTest
   void rejoiningMembersFormOnceAndNeverAgainWhileOneSurvives(boolean isRestored) {
     for (int run = 0; run < RUNS; run++) {
       int size = 3 + run % 3;

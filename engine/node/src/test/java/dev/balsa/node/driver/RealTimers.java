@@ -19,7 +19,7 @@ public final class RealTimers {
   public static final NodeLimits LIMITS =
       NodeLimits.DEFAULT
           .withTimeouts(Await.LONG_MILLIS, Await.CAPPED_MILLIS)
-          .withTransferTimeout(60_000);
+          .withTransferTimeout(Await.CAPPED_MILLIS);
 
   private RealTimers() {}
 

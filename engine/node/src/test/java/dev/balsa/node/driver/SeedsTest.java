@@ -10,6 +10,7 @@ import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.Unknown;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.driver.SteppedCluster.Member;
+import dev.balsa.testing.FaultsTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,6 +19,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,8 +43,14 @@ class SeedsTest {
   private final Set<Long> orphaned = new HashSet<>();
   private Random random = new Random(0);
 
+  @Test
+  void oneSeed() {
+    reportedOutcomesAreCorrect(1);
+  }
+
+  @FaultsTest
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+  @ValueSource(longs = {2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
   void reportedOutcomesAreCorrect(long seed) {
     SnapshotLimits snapshots =
         seed % 3 == 0 ? SnapshotLimits.DEFAULT : new SnapshotLimits(1024, 0, 1024, 2, 100, 1000);

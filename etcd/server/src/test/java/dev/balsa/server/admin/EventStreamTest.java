@@ -58,6 +58,7 @@ class EventStreamTest {
   }
 
   @Test
+  @SystemTest
   void slowReaderIsNotifiedOfDroppedLines() {
     EventHub hub = new EventHub(1, Bytes::utf8, 100);
     try (TestServer served = new TestServer(TestSettings.SERVER, StoreLimits.DEFAULT, hub);

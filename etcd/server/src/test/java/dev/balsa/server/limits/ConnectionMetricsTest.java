@@ -9,6 +9,7 @@ import dev.balsa.net.tls.TlsSockets;
 import dev.balsa.server.RunningMember;
 import dev.balsa.server.TestSettings;
 import dev.balsa.testing.Seeds;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -44,6 +45,7 @@ final class ConnectionMetricsTest {
 
   @ParameterizedTest
   @CsvSource({"0, 0", "100, 0", "50, 0", "50, 9"})
+  @SystemTest
   void evictionsBeginAtThePublishedLimit(int tlsPercent, int connectionsMax) throws Exception {
     Random random = new Random(Seeds.FIRST);
     var settings =

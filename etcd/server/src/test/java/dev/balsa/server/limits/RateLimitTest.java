@@ -172,6 +172,7 @@ class RateLimitTest {
   }
 
   @Test
+  @SystemTest
   void zeroDisablesRateLimit() {
     try (TestServer served = serve(QUICK.withRequests(0, 1).withBytes(0, 1));
         RawHttp http = served.connect()) {

@@ -411,7 +411,7 @@ class MemoryBudgetTest {
 
   @Test
   void randomUseStaysWithinTheBudgetAndLeaksNothing() {
-    Random random = new Random(1);
+    Random random = new Random(Seeds.FIRST);
     List<MemoryAccount> accounts = new ArrayList<>();
     List<Reservation> reservations = new ArrayList<>();
     for (int step = 0; step < 20_000; step++) {
@@ -440,7 +440,14 @@ class MemoryBudgetTest {
 
     reservations.reversed().forEach(Reservation::release);
 
+    assertThat(budget).extracting("waitingAccounts", "unauthenticatedBytes").containsExactly(0, 0L);
     assertThat(budget.usedBytes()).isZero();
+    for (MemoryAccount account : accounts) {
+      assertThat(account.client)
+          .usingRecursiveComparison()
+          .ignoringFields("accounts", "unauthenticated")
+          .isEqualTo(new ClientMemory(account.client.name));
+    }
   }
 
   private MemoryAccount authenticate(String name) {

@@ -192,7 +192,7 @@ class ReusedConnectionTest {
     if (obstacle == Obstacle.TOO_MANY_CALLS) {
       Request idle = new Request("POST /etcdserverpb.Watch/Watch", GRPC, "", true);
       for (int i = Seeds.around(random, BUDGET_BYTES / 5 / GrpcStream.CALL_BYTES); i > 0; i--) {
-        canceled.add(client.open(idle, ""));
+        canceled.add(client.open(idle, drawMetadata()));
       }
     }
     // Some limits are reached only by many requests of the same kind.
@@ -202,9 +202,8 @@ class ReusedConnectionTest {
             .toList();
     for (int i = random.nextInt(1, 25); i > 0; i--) {
       Request request = pick(kinds);
-      Call call =
-          client.open(
-              request, random.nextInt(5) == 0 ? header("grpc-timeout", TIMEOUT_MILLIS + "m") : "");
+      String timeout = random.nextInt(5) == 0 ? header("grpc-timeout", TIMEOUT_MILLIS + "m") : "";
+      Call call = client.open(request, timeout + drawMetadata());
       if (random.nextInt(3) == 0) {
         call.limit = pick(List.of(call.limit, random.nextInt(call.limit)));
         canceled.add(call);
@@ -222,6 +221,12 @@ class ReusedConnectionTest {
     remove.run();
     client.setWindows(1 << 30);
     client.finishCalls();
+  }
+
+  /** Draws headers that a call retains, and is charged for. */
+  private String drawMetadata() {
+    String token = header("token", "t".repeat(random.nextInt(1, 100)));
+    return pick(List.of("", "", header("hasleader", "true"), token));
   }
 
   /** Sets up an obstacle in the server, and returns the action that removes it. */

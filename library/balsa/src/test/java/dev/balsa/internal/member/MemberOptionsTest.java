@@ -42,6 +42,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class MemberOptionsTest {
   private static final int SEEDS = Effort.choose(2, 20, 500);
+  private static final Volume LARGE = new Volume(1L << 40, false);
+
+  /** Too small for the default quota, so that an explicit quota differs from the default. */
+  private static final Volume SMALL = new Volume(4L << 30, false);
 
   enum Start {
     NEW,
@@ -127,16 +131,18 @@ class MemberOptionsTest {
     assertThat(model.names())
         .containsExactlyInAnyOrderElementsOf(fluentMethods(MemberBuilder.class));
     assertThat(new EmbeddedMemberBuilder().config()).isEqualTo(MemberConfig.at("localhost:1"));
-    model.check(SEEDS, List.of(MemberOptionsTest::build));
+    model.check(SEEDS, List.of(build(LARGE), build(SMALL)));
   }
 
-  private static Map<String, String> build(List<Consumer<MemberBuilder>> options) {
-    var builder = new EmbeddedMemberBuilder();
-    options.forEach(option -> option.accept(builder));
-    Map<String, String> fields = fields("config", builder.config(new Volume(1L << 40, false)));
-    fields.putAll(fields("id", read(builder, "id")));
-    fields.putAll(fields("statefulSet", read(builder, "statefulSet")));
-    return fields;
+  private static OptionModel.Subject<Consumer<MemberBuilder>> build(Volume volume) {
+    return options -> {
+      var builder = new EmbeddedMemberBuilder();
+      options.forEach(option -> option.accept(builder));
+      Map<String, String> fields = fields("config", builder.config(volume));
+      fields.putAll(fields("id", read(builder, "id")));
+      fields.putAll(fields("statefulSet", read(builder, "statefulSet")));
+      return fields;
+    };
   }
 
   @Test
@@ -180,7 +186,7 @@ class MemberOptionsTest {
   @Test
   void initialAndLaterPodsKeepTheOptions() throws Exception {
     var set = new StatefulSet("pods", 2380, 3);
-    model.check(SEEDS, List.of(MemberOptionsTest::build, pod(set, "a-0"), pod(set, "a-3")));
+    model.check(SEEDS, List.of(build(LARGE), pod(set, "a-0"), pod(set, "a-3")));
   }
 
   private static OptionModel.Subject<Consumer<MemberBuilder>> pod(StatefulSet set, String host) {

@@ -16,6 +16,7 @@ import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,6 +119,7 @@ class RecorderTest {
   }
 
   @Test
+  @FaultsTest
   void fullTranscriptStopsGrowingAndStaysValid() throws Exception {
     for (int start = 0; start < 2; start++) {
       try (Recorder recorder = recorder()) {

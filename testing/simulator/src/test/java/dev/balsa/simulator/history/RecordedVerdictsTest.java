@@ -2,6 +2,7 @@ package dev.balsa.simulator.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ class RecordedVerdictsTest {
   private static final Path EXTERNAL = Sources.root().resolveSibling("shared/data/porcupine");
 
   @TestFactory
+  @FaultsTest
   Stream<DynamicTest> verdicts() throws IOException {
     return Files.exists(EXTERNAL.resolve("verdicts.tsv"))
         ? Stream.concat(verdictsIn(GENERATED), verdictsIn(EXTERNAL))

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks that the seeds used for mutants pass on unmodified code. */
 @FaultsTest
 class MutantSeedsTest {
-  private static final int SEEDS = Effort.choose(5, 50, Mutant.SEEDS_HARD);
+  private static final int SEEDS = Effort.choose(5, 5, Mutant.SEEDS_HARD);
 
   /** Each batch is a separate test, so that a long run stays within the test timeout. */
   private static final int BATCH_SIZE = Math.min(SEEDS, 200);

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.BalsaMember;
 import dev.balsa.recipes.DistributedLatch;
 import dev.balsa.recipes.LeaderElection;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -95,6 +96,7 @@ class CoordinationTest {
   }
 
   @Test
+  @FaultsTest
   void barrierTakesTwoThousandParties(TestCluster cluster) {
     var all =
         IntStream.range(0, 2000)

@@ -13,6 +13,7 @@ import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.DistributedSet;
 import dev.balsa.recipes.MapChange;
 import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.RecipeRun.Program;
 import dev.balsa.testkit.SeededClusters;
@@ -86,6 +87,7 @@ class DataSeedsTest {
   /** Each transaction claims the first free number, so it depends only on an absent key. */
   @ParameterizedTest
   @MethodSource(RecipeRun.SEEDS)
+  @QuickTest
   void transactions(long seed) {
     try (RecipeRun run = new RecipeRun(seed)) {
       Sequence places = new Sequence();

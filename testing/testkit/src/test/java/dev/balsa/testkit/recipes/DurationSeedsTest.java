@@ -15,6 +15,7 @@ import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.SeededClusters;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -70,6 +72,11 @@ class DurationSeedsTest {
 
     void start(Balsa balsa, String what, Callable<?> body) {
       cases.put(cases.size() + ": " + what + " on " + balsa, balsa.async(body));
+    }
+
+    void isolateInstances() {
+      cluster.isolate(1);
+      instances.stream().skip(1).forEach(cluster::isolate);
     }
 
     long millis() {
@@ -124,6 +131,78 @@ class DurationSeedsTest {
         }
       }
       run.finish();
+    }
+  }
+
+  /** The outage is often longer than the timeout of the first request that the wait sends. */
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void waitOutlastsAnOutageThatIsShorterThanItsTimeout(long seed) throws Exception {
+    try (Run run = new Run(seed)) {
+      Balsa other = run.cluster.member(2);
+      List<AutoCloseable> obstacles = new ArrayList<>();
+      Duration outage = Duration.ofSeconds(25);
+      for (Wait wait : Wait.values()) {
+        for (Balsa balsa : run.instances) {
+          obstacles.add(obstruct(wait, other, wait.name() + run.instances.indexOf(balsa)));
+        }
+      }
+      for (Wait wait : Wait.values()) {
+        for (Balsa balsa : run.instances) {
+          String name = wait.name() + run.instances.indexOf(balsa);
+          Duration rest = SeededClusters.duration(run.random);
+          Callable<?> body =
+              () -> {
+                // Opening a semaphore is a request, which an outage may fail.
+                var semaphore = wait == Wait.SEMAPHORE ? balsa.semaphore(name, 1) : null;
+                balsa.sleep(outage.minus(rest));
+                return semaphore != null
+                    ? assertThat(semaphore.tryAcquire(1, ofMinutes(1))).isNotNull()
+                    : assertThat(succeeds(wait, balsa, name, ofMinutes(1))).isTrue();
+              };
+          run.start(balsa, wait + " with " + rest + " of an outage left", body);
+        }
+      }
+      run.cluster.advance(ofMillis(SLACK_MILLIS));
+      run.isolateInstances();
+      run.cluster.advance(outage);
+      run.cluster.heal();
+      run.cluster.advance(Duration.ofSeconds(15));
+      for (AutoCloseable obstacle : obstacles) {
+        run.start(
+            other,
+            "the removal of an obstacle",
+            () -> {
+              obstacle.close();
+              return obstacle;
+            });
+      }
+      run.finish();
+    }
+  }
+
+  /** An element often arrives while a consumer is losing the race for the previous one. */
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void noConsumerWaitsForItsTimeoutWhileAnElementIsThere(long seed) {
+    try (Run run = new Run(seed)) {
+      // Slow disks commit the consumer's failed attempt and the next element together.
+      IntStream.rangeClosed(1, 3).forEach(member -> run.cluster.slowDisk(member, ofMillis(20)));
+      for (int round = 0; round < 60; round++) {
+        Wait wait = run.random.nextBoolean() ? Wait.POLL : Wait.RECEIVE;
+        String name = "queue" + round;
+        Balsa balsa = run.instances.get(round % run.instances.size());
+        var consumer = balsa.async(() -> succeeds(wait, balsa, name, ofMinutes(1)));
+        run.cluster.advance(ofMillis(50));
+        Balsa rival = run.cluster.member(run.cluster.leader());
+        var queue = rival.queue(name, Long.class);
+        queue.put(1L);
+        var unused = rival.async(() -> queue.poll(Duration.ZERO) != null);
+        run.cluster.advance(Duration.ofNanos(run.random.nextInt(20_000_000)));
+        queue.put(2L);
+        run.cluster.advance(Duration.ofSeconds(1));
+        assertThat(consumer).as(name).isCompletedWithValue(true);
+      }
     }
   }
 
@@ -218,8 +297,7 @@ class DurationSeedsTest {
       for (Balsa balsa : run.instances) {
         assertThat(balsa.map("m", Long.class).near(ofMillis(1)).get("k")).isNull();
       }
-      run.cluster.isolate(1);
-      run.instances.stream().skip(1).forEach(run.cluster::isolate);
+      run.isolateInstances();
       for (int i = 0; i < 30; i++) {
         Balsa balsa = run.instances.get(i % 3);
         Duration bound = SeededClusters.duration(run.random);

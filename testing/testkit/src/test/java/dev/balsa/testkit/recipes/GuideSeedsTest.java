@@ -27,6 +27,7 @@ import dev.balsa.recipes.MapPage;
 import dev.balsa.recipes.Registration;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import dev.balsa.testkit.ApplicationRun;
 import dev.balsa.testkit.SeedRun;
 import dev.balsa.testkit.SeedTest;
@@ -668,6 +669,7 @@ class GuideSeedsTest {
   }
 
   @SeedTest(seeds = SEEDS)
+  @QuickTest
   void queue(SeedRun run) {
     test(
         run,

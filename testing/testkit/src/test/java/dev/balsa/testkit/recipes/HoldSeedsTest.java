@@ -14,6 +14,7 @@ import dev.balsa.recipes.DistributedSemaphore;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.RecipeRun.Program;
 import dev.balsa.testkit.SeededClusters;
@@ -77,6 +78,7 @@ class HoldSeedsTest {
 
   @ParameterizedTest
   @MethodSource(RecipeRun.SEEDS)
+  @QuickTest
   void lock(long seed) {
     try (RecipeRun run = new RecipeRun(seed)) {
       Holders holders = new Holders(1);

@@ -8,6 +8,7 @@ import dev.balsa.exception.RejectedException;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.MapChange;
 import dev.balsa.recipes.Subscription;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -118,6 +119,7 @@ class OutageTest {
 
   @ParameterizedTest
   @EnumSource
+  @FaultsTest
   void aFailoverIsNotAnOutage(Instance kind) {
     Balsa balsa = open(kind);
     balsa.counter("c").get();
@@ -147,6 +149,7 @@ class OutageTest {
 
   @ParameterizedTest
   @EnumSource
+  @FaultsTest
   void reachabilityListenersAreIndependent(Instance kind) {
     Balsa balsa = open(kind);
     balsa.counter("c").get();

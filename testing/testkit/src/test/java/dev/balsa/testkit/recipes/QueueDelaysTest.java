@@ -22,6 +22,7 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testkit.SeededClusters;
 import dev.balsa.testkit.TestCluster;
@@ -216,6 +217,7 @@ class QueueDelaysTest {
 
   @ParameterizedTest
   @EnumSource
+  @FaultsTest
   void largestElementThatCanBeDelayedIsDelivered(Instance instance) throws InterruptedException {
     DistributedQueue<byte[]> queue = instance.of(cluster).queue("q", Codec.bytes());
     int size = (3 << 19) - 512;

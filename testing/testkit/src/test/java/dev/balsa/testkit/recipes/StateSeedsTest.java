@@ -11,6 +11,7 @@ import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.Registration;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.RecipeRun.Program;
 import dev.balsa.testkit.SeededClusters;
@@ -54,6 +55,7 @@ class StateSeedsTest {
 
   @ParameterizedTest
   @MethodSource(RecipeRun.SEEDS)
+  @QuickTest
   void keyHasOneOwnerAndEveryOwnerHasItsTurn(long seed) {
     try (RecipeRun run = new RecipeRun(seed)) {
       Map<String, List<Owner>> owners = new HashMap<>();

@@ -92,6 +92,7 @@ class WaitersTest {
   }
 
   @Test
+  @FaultsTest
   void registeredEntriesShareOneWatchAndIdleWithoutWork() {
     Instance instance = instances.getFirst();
     var map = new MapRecipe<>(instance.context, KeyLayout.map("m"), Codec.utf8(), Codec.utf8());
