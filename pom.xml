@@ -686,7 +686,11 @@
     <profile>
       <id>mutation</id>
       <properties>
+        <!-- A regular expression, because a glob would include the subpackages. -->
+        <mutation.classes>~dev.balsa.${mutation.package}.[A-Z].*</mutation.classes>
         <mutation.tests>dev.balsa.*Test</mutation.tests>
+        <!-- Many mutants leave a test waiting for a response, so a thread is often idle. -->
+        <mutation.threads>3</mutation.threads>
       </properties>
       <build>
         <plugins>
@@ -702,19 +706,17 @@
               </dependency>
             </dependencies>
             <configuration>
-              <!-- A regular expression, because a glob would include the subpackages. -->
-              <targetClasses>~dev.balsa.${mutation.package}.[A-Z].*</targetClasses>
+              <targetClasses>${mutation.classes}</targetClasses>
               <!-- The modules that it depends on have no such package. -->
               <failWhenNoMutations>false</failWhenNoMutations>
               <excludedMethods>toString</excludedMethods>
               <avoidCallsTo>java.lang.System$Logger</avoidCallsTo>
               <targetTests>${mutation.tests}</targetTests>
-              <includedGroups>${tier.quick} | ${tier.system}</includedGroups>
+              <includedGroups>${tier.quick} | ${tier.system} | ${tier.faults}</includedGroups>
               <parseSurefireConfig>false</parseSurefireConfig>
               <parseSurefireArgLine>false</parseSurefireArgLine>
               <jvmArgs>-Xmx512m,-XX:ActiveProcessorCount=2,-XX:+UseSerialGC,-XX:TieredStopAtLevel=1,-ea,-Dbalsa.effort=quick,--enable-native-access=ALL-UNNAMED</jvmArgs>
-              <!-- Many mutants leave a test waiting for a response, so a thread is often idle. -->
-              <threads>3</threads>
+              <threads>${mutation.threads}</threads>
               <mutationUnitSize>25</mutationUnitSize>
               <!-- In milliseconds. It must cover the class loading of the first test in a JVM. -->
               <timeoutConstant>20000</timeoutConstant>

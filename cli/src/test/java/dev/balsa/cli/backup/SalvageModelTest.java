@@ -2,6 +2,7 @@ package dev.balsa.cli.backup;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
@@ -13,7 +14,10 @@ import dev.balsa.kv.table.BlockCache;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.Sectors;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.backup.ImportDirectory;
+import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.segments.LogRecord;
@@ -51,6 +55,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * </ul>
  */
 class SalvageModelTest {
+  private static final Damage NO_DAMAGE = new Damage("no file", Way.BIT, 0, 0);
+
   private enum Way {
     BIT,
     ZEROS,
@@ -94,7 +100,8 @@ class SalvageModelTest {
     snapshotIndex = verdict.snapshot() == null ? 0 : verdict.snapshot().index();
     lastIndex = Math.max(snapshotIndex, verdict.lastIndex());
     LogScanner.of(intact).cat(this::note);
-    check(intact, new Damage("no file", Way.BIT, 0, 0));
+    check(intact, NO_DAMAGE);
+    checkRefusals();
     for (List<String> ofKind : filesByKind().values()) {
       for (Way way : Way.values()) {
         Map<String, byte[]> files = new TreeMap<>(aged.files);
@@ -106,6 +113,25 @@ class SalvageModelTest {
         }
       }
     }
+  }
+
+  /** Neither half of a restore nor the files of a later release may pass for damaged data. */
+  private void checkRefusals() throws IOException {
+    Path unfinished = write(aged.files);
+    Files.createDirectory(unfinished.resolve(DataDirectory.UNFINISHED));
+    assertThatThrownBy(() -> check(unfinished, NO_DAMAGE))
+        .isInstanceOf(DataDirectoryException.class);
+    Map<String, byte[]> newer = new TreeMap<>(aged.files);
+    for (String name : aged.files.keySet()) {
+      if (name.endsWith(".segment") || name.endsWith(".snap")) {
+        // All formats share only the first 16 bytes, which end with the version.
+        byte[] prefix = Arrays.copyOf(aged.files.get(name), 16);
+        prefix[15]++;
+        newer.put(name, prefix);
+      }
+    }
+    assertThatThrownBy(() -> check(write(newer), NO_DAMAGE))
+        .isInstanceOf(UnsupportedFormatException.class);
   }
 
   private void note(LogItem item) {
@@ -180,6 +206,11 @@ class SalvageModelTest {
     TableSettings settings =
         TableSettings.of(random.nextBoolean() ? 0 : Long.MAX_VALUE, new BlockCache(64 << 10))
             .withSpillChanges(50);
+    boolean isBackup = random.nextInt(3) == 0;
+    if (isBackup || random.nextInt(4) == 0) {
+      String manifest = isBackup ? "voters=a:1\nlastIndex=" + lastIndex : "malformed=\\uZZ";
+      Files.writeString(source.resolve("backup.properties"), manifest);
+    }
     try (ImportDirectory target = new ImportDirectory(source.resolveSibling("new"))) {
       Salvage salvage;
       try {
@@ -189,6 +220,9 @@ class SalvageModelTest {
         return;
       }
       checkReport(salvage);
+      if (isBackup) {
+        assertThat(salvage.voterAddresses()).containsExactly("a:1");
+      }
       if (hitRecords(damage).noneMatch(SalvageModelTest::overwrites)) {
         checkState(salvage, damage);
       }
@@ -292,7 +326,7 @@ class SalvageModelTest {
             || damage.file.startsWith("identity")
             || damage.file.startsWith("versions")
             || damage.file.startsWith("leased")
-            || damage.file.equals("no file")
+            || damage.equals(NO_DAMAGE)
             || isOnlyMetadata(damage);
     if (isRedundant) {
       assertThat(salvage.appliedIndex()).isEqualTo(lastIndex);

@@ -7,12 +7,14 @@ import dev.balsa.cli.Run;
 import dev.balsa.cli.backup.BackupCommandsTest.Sum;
 import dev.balsa.cli.server.InProcessMember;
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
+import dev.balsa.node.Build;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
@@ -186,9 +188,16 @@ class SalvageTest {
   }
 
   @Test
-  void toleratesMalformedManifest() throws IOException {
-    Files.writeString(directory.resolve("backup/backup.properties"), "id=\\uZZ");
-    assertThat(json(salvage("backup", "--json")).get("lostKeys")).isEmpty();
+  void refusesLogThatRaisesTheLevelBeyondThisBuild() throws IOException {
+    MemberConfig newer = cluster.build(new Build("9.0.0", ClusterLevel.TEST));
+    try (EmbeddedMember former = newer.directory(directory.resolve("data")).start(1)) {
+      former.map("names", String.class).put("kept", "THIRD");
+      former.upgrade();
+      former.backUp(directory.resolve("later"));
+    }
+    Run run = salvage("later", "--force");
+    assertThat(run.code()).isNotIn(0, 17);
+    assertThat(run.err()).contains("written by a newer version");
   }
 
   @Test

@@ -8,16 +8,24 @@ import dev.balsa.server.limits.Connections;
 import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.memory.Use;
 import dev.balsa.server.rpc.TestExchange;
+import dev.balsa.testing.Seeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpVersion;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.assertj.core.util.introspection.FieldSupport;
 import org.junit.jupiter.api.Test;
 
 class ClientConnectionTest {
@@ -141,6 +149,58 @@ class ClientConnectionTest {
     connection.queued(-(1 << 20));
     socket.flush();
     assertThat(budget.usedBytes(Use.RESPONSE)).isZero();
+  }
+
+  /** {@link ReusedConnectionTest} sees only what a request leaves, not what it holds meanwhile. */
+  @Test
+  void requestIsChargedForWhatItHoldsInEachPhase() {
+    Random random = new Random(Seeds.FIRST);
+    int bytesMax = 100_000;
+    RequestBody body = new RequestBody(connection, bytesMax);
+    var chunked = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/");
+    long head = 2L * UnparsedInput.headBytes(chunked);
+    for (int round = 0; round < 100; round++) {
+      int length =
+          Math.min(bytesMax, Seeds.around(random, RequestMemory.SMALL_BYTES / 3, bytesMax));
+      long held = 3L * length;
+      boolean isLarge = held > RequestMemory.SMALL_BYTES;
+      var content = new DefaultHttpContent(bytes(length));
+      long transferred = field("transferred", Number.class, connection.memory()).longValue();
+      assertThat(body.reserve(chunked, content, () -> {}) && body.append(content)).isTrue();
+      assertThat(field("transferred", Number.class, connection.memory()).longValue())
+          .as("progress, without which an upload counts as stalled")
+          .isEqualTo(transferred + length);
+      assertThat(body.append(new DefaultHttpContent(bytes(bytesMax - length + 1)))).isFalse();
+      assertCharges(isLarge ? 3L * bytesMax : 0, 0, /* isReclaimable= */ isLarge);
+
+      assertThat(body.take(chunked).length()).isEqualTo(length);
+      assertCharges(isLarge ? held : 0, head, /* isReclaimable= */ false);
+
+      held += Seeds.around(random, length + 1, 2 << 20) / 4;
+      assertThat(body.memory.reserve(held, () -> {})).isTrue();
+      assertCharges(held > RequestMemory.SMALL_BYTES ? held : 0, head, /* isReclaimable= */ false);
+
+      if (body.memory.keep()) {
+        assertThat(body.memory.keep() && body.memory.reserve(held, () -> {})).isTrue();
+        assertCharges(0, head + held, /* isReclaimable= */ false);
+      } else {
+        assertThat(connection.state().tryAdd(held)).as("fits the client's share").isFalse();
+      }
+      body.release();
+      assertThat(body.keepInput(4 << 20)).isFalse();
+      assertCharges(0, 0, /* isReclaimable= */ false);
+    }
+  }
+
+  private void assertCharges(long requestBytes, long stateBytes, boolean isReclaimable) {
+    assertThat(budget.usedBytes(Use.REQUEST)).isEqualTo(requestBytes);
+    assertThat(field("bytes", Long.class, connection.state())).isEqualTo(stateBytes);
+    assertThat(!field("reclaimable", Set.class, connection.memory()).isEmpty())
+        .isEqualTo(isReclaimable);
+  }
+
+  private static <T> T field(String name, Class<T> type, Object owner) {
+    return FieldSupport.extraction().fieldValue(name, type, owner);
   }
 
   @Test

@@ -12,17 +12,23 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Unusual requests that etcd accepts. The suite {@code transport} compares many more. */
 class RequestFormsTest {
-  private static final TestServer SERVED = new TestServer();
+  private static TestServer served;
+
+  @BeforeAll
+  static void start() {
+    served = new TestServer();
+  }
 
   @AfterAll
   static void stop() {
-    SERVED.close();
+    served.close();
   }
 
   @ParameterizedTest
@@ -43,7 +49,7 @@ class RequestFormsTest {
           POST /v3/kv/range HTTP/1.1 | Content-Encoding: gzip | 400 | key is not provided
           """)
   void servesHttp(String line, String header, int status, String text) {
-    try (RawHttp http = SERVED.connect()) {
+    try (RawHttp http = served.connect()) {
       http.send(line + "\nHost: h\n" + header + "\nContent-Length: 0\n\n");
       RawHttp.Reply reply = http.receive();
       assertThat(reply.status()).isEqualTo(status);
@@ -53,7 +59,7 @@ class RequestFormsTest {
 
   @Test
   void nestsAnErrorBeforeTheFirstMessageOfAStream() {
-    RawHttp.Reply reply = SERVED.post("/v3/watch", "{");
+    RawHttp.Reply reply = served.post("/v3/watch", "{");
     assertThat(reply.status()).isEqualTo(400);
     assertThat(reply.json().path("error").path("code").asInt(0)).isEqualTo(3);
   }
@@ -67,7 +73,7 @@ class RequestFormsTest {
       PutRequest.newBuilder().setValue(value).build().writeTo(out);
     }
     ByteBuffer message = ByteBuffer.allocate(5 + bytes.size()).put((byte) 1).putInt(bytes.size());
-    try (RawHttp2 client = new RawHttp2(SERVED)) {
+    try (RawHttp2 client = new RawHttp2(served)) {
       client.open(1, "KV/Put");
       client.send(RawHttp2.DATA, RawHttp2.END_STREAM, 1, message.put(bytes.toByteArray()).array());
       assertThat(client.await(RawHttp2.HEADERS, 1).payload()).contains(error);

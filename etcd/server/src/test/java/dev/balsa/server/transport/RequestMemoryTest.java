@@ -44,6 +44,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Tests what connections and requests hold of the memory budget. Time stands still. */
@@ -53,8 +54,7 @@ class RequestMemoryTest {
   private static final AtomicLong NANOS = new AtomicLong();
   private static final RecordingClock CLOCK =
       new RecordingClock(NANOS, ConcurrentHashMap.newKeySet(), new AtomicLong());
-  private static final TestServer SERVED =
-      new TestServer(TestSettings.SERVER.withMemoryBytes(BUDGET_BYTES), CLOCK);
+  private static TestServer served;
 
   /** A clock that records the threads that read it, which identifies those of this server. */
   private record RecordingClock(AtomicLong nanos, Set<Long> threads, AtomicLong monitorReads)
@@ -77,6 +77,11 @@ class RequestMemoryTest {
         .sum();
   }
 
+  @BeforeAll
+  static void start() {
+    served = new TestServer(TestSettings.SERVER.withMemoryBytes(BUDGET_BYTES), CLOCK);
+  }
+
   @AfterEach
   void nothingIsLeft() {
     Await.until("only the probe holds memory", () -> usedBytes() == 12 << 10);
@@ -84,12 +89,12 @@ class RequestMemoryTest {
 
   @AfterAll
   static void stop() {
-    SERVED.close();
+    served.close();
   }
 
   private static long metric(String name) {
     String prefix = name + "{limit=\"memory\"} ";
-    return Objects.requireNonNull(SERVED.get("/metrics"))
+    return Objects.requireNonNull(served.get("/metrics"))
         .body()
         .lines()
         .filter(line -> line.startsWith(prefix))
@@ -113,7 +118,7 @@ class RequestMemoryTest {
   }
 
   private static RawHttp2 connect() throws IOException {
-    RawHttp2 client = new RawHttp2(SERVED);
+    RawHttp2 client = new RawHttp2(served);
     client.await(SETTINGS, 0);
     client.send(SETTINGS, 1, 0, new byte[0]);
     return client;
@@ -198,7 +203,7 @@ class RequestMemoryTest {
   @Test
   void burstOfReadsThatExceedsTheBudgetIsServed() throws IOException {
     String value = Base64.getEncoder().encodeToString(new byte[60_000]);
-    try (RawHttp http = SERVED.connect()) {
+    try (RawHttp http = served.connect()) {
       http.send(
           RawHttp.request("POST", "/v3/kv/put", "{\"key\":\"Yg==\",\"value\":\"" + value + "\"}"));
       assertThat(http.receive().status()).isEqualTo(200);
@@ -327,7 +332,7 @@ class RequestMemoryTest {
       client.open(1, "KV/Compact");
       client.send(HEADERS, END_HEADERS | END_STREAM, 1, RawHttp2.headers("KV/Compact", "h"));
       client.await(frame -> frame.isTrailers() || frame.type() == RST_STREAM);
-      assertThat(SERVED.methods())
+      assertThat(served.methods())
           .filteredOn(method -> method.name().equals("KV/Compact"))
           .singleElement()
           .satisfies(method -> assertThat(method.started()).isEqualTo(1));
@@ -355,7 +360,7 @@ class RequestMemoryTest {
     try {
       long delays = metric("balsa_limit_reached_total");
       for (int i = 0; i < 3; i++) {
-        RawHttp http = SERVED.connect();
+        RawHttp http = served.connect();
         clients.add(http);
         http.send(put.substring(0, 4000));
         int waiting = i;
@@ -378,8 +383,8 @@ class RequestMemoryTest {
   @Test
   void pipelinedRequestsBeyondTheShareCloseTheConnection() {
     int requests = 10_000;
-    try (RawHttp uploading = SERVED.connect();
-        RawHttp http = SERVED.connect()) {
+    try (RawHttp uploading = served.connect();
+        RawHttp http = served.connect()) {
       uploading.send(RawHttp.request("POST", "/v3/kv/put", " ".repeat(300_000)).substring(0, 4000));
       Await.until("the body has memory", () -> usedBytes() > 900_000);
 
@@ -397,7 +402,7 @@ class RequestMemoryTest {
   @Test
   void unreadKeysOfALeaseAreCharged() throws IOException {
     int keyBytes = 25_000;
-    try (RawHttp http = SERVED.connect()) {
+    try (RawHttp http = served.connect()) {
       assertThat(http.post("/v3/lease/grant", "{\"ID\":7,\"TTL\":600}").status()).isEqualTo(200);
       for (String letter : List.of("x", "y", "z")) {
         String key =

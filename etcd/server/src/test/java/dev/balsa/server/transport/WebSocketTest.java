@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -24,7 +25,7 @@ class WebSocketTest {
   private static final String CREATE_1 = "{\"create_request\":{\"key\":\"YQ==\",\"watch_id\":1}}";
   private static final String CREATE_2 =
       "{\"create_request\":{\"key\":\"Yg==\",\"range_end\":\"Yw==\",\"watch_id\":2}}";
-  private static final TestServer SERVED = new TestServer();
+  private static TestServer served;
 
   @SuppressWarnings("ArrayRecordComponent") // Frames are never compared.
   private record Frame(int flags, byte[] payload) {
@@ -39,14 +40,19 @@ class WebSocketTest {
     }
   }
 
+  @BeforeAll
+  static void start() {
+    served = new TestServer();
+  }
+
   @AfterAll
   static void stop() {
-    SERVED.close();
+    served.close();
   }
 
   @Test
   void addsAndCancelsWatchersOnAnOpenStream() {
-    try (RawHttp socket = open(SERVED)) {
+    try (RawHttp socket = open(served)) {
       send(socket, FINAL | TEXT, CREATE_1);
       assertThat(receive(socket).text()).contains("\"created\":true");
       send(socket, TEXT, CREATE_2 + "{\"cancel_request\":");
@@ -54,8 +60,8 @@ class WebSocketTest {
       assertThat(receive(socket).flags()).isEqualTo(FINAL | PONG);
       send(socket, FINAL, "{\"watch_id\":1}}");
       assertThat(receive(socket).text() + receive(socket).text()).contains("created", "canceled");
-      SERVED.post("/v3/kv/put", "{\"key\":\"YQ==\"}");
-      writeLargeRevision(SERVED);
+      served.post("/v3/kv/put", "{\"key\":\"YQ==\"}");
+      writeLargeRevision(served);
       assertLargeRevision(receive(socket).text());
       send(socket, FINAL | TEXT, "[");
       assertThat(receive(socket).text()).startsWith("{\"error\":{\"code\":3,");
@@ -83,7 +89,7 @@ class WebSocketTest {
 
   @Test
   void limitsTheSizeOfARequest() {
-    try (RawHttp socket = open(SERVED)) {
+    try (RawHttp socket = open(served)) {
       send(socket, TEXT, " ".repeat(WebSocket.REQUEST_BYTES_MAX - 1));
       send(socket, FINAL, "{}");
       assertThat(receive(socket).closeStatus()).isEqualTo(1009);
@@ -92,7 +98,7 @@ class WebSocketTest {
 
   @Test
   void rejectsOtherOrigins() {
-    try (RawHttp socket = SERVED.connect()) {
+    try (RawHttp socket = served.connect()) {
       assertThat(handshake(socket, "Origin: http://evil.example").status()).isEqualTo(403);
     }
   }

@@ -366,6 +366,14 @@ class FailureCleanupTest {
     var taken = client.async(queue::take);
     cluster.advance(ofSeconds(10));
     assertThat(taken).isNotDone();
+    queue.put("ready");
+    assertThat(taken)
+        .as("a full store can be drained")
+        .succeedsWithin(ofSeconds(5))
+        .isEqualTo("ready");
+    taken = client.async(queue::take);
+    cluster.advance(ofSeconds(10));
+    assertThat(taken).isNotDone();
     isFull = false;
     cluster.advance(ofSeconds(2));
     assertThat(taken).isCompletedWithValue("e");

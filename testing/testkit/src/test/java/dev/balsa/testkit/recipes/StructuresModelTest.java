@@ -21,6 +21,7 @@ import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.Seeds;
+import dev.balsa.testkit.Rival;
 import dev.balsa.testkit.SeededClusters;
 import dev.balsa.testkit.TestCluster;
 import dev.balsa.testkit.recipes.StructureCalls.Call;
@@ -70,6 +71,18 @@ class StructuresModelTest {
 
   private static final Predicate<String> CLEARS =
       Pattern.compile("^(map|set|deque|queue)\\.clear").asPredicate();
+
+  /** One call for each way in which a structure can change. */
+  private static final Predicate<String> CHANGES =
+      Pattern.compile("^\\w+\\.(put|set|add|remove|(add|poll)(First|Last)) ").asPredicate();
+
+  /** The calls that never conflict, or only if the map's keys change; see docs/library/data.md. */
+  private static final Predicate<String> BLIND =
+      Pattern.compile("^(?!asMap|asSet|set.add)\\w+\\.(put|set|clear|add|addFirst|addLast) ")
+          .asPredicate();
+
+  private static final Predicate<String> READS_KEYS =
+      Pattern.compile("^map\\.(containsKey|keys|size|remove) \\(").asPredicate();
 
   /** The methods that wait or are stale, which other tests cover. */
   private static final Set<String> NOT_MODELED =
@@ -136,6 +149,60 @@ class StructuresModelTest {
         }
       }
     }
+  }
+
+  /** Random steps seldom meet in a given way, so each call also meets each change of its data. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void overtakenTransactionEqualsOneThatStartsLater(long seed) {
+    random = new SplittableRandom(seed);
+    try (TestCluster cluster = SeededClusters.start(1, seed)) {
+      EmbeddedMember member = (EmbeddedMember) cluster.member(1);
+      StructuresModel model = new StructuresModel();
+      List<Call> calls = StructureCalls.draw(random);
+      for (int i = 0; i < calls.size(); i++) {
+        for (int j = 0; j < calls.size(); j++) {
+          Call call = calls.get(i);
+          Call change = calls.get(j);
+          String structure = change.name().substring(0, change.name().indexOf('.') + 1);
+          if (call.place() != Place.ALONE
+              && call.name().startsWith(structure)
+              && CHANGES.test(change.name())) {
+            overtake(member, model, List.of(call), change);
+            overtake(member, model, List.of(change, call), change);
+            assertThat(read(member, member.store()))
+                .as("%s after %s", call.name(), change.name())
+                .hasToString(model.toString());
+            calls = StructureCalls.draw(random);
+          }
+        }
+      }
+    }
+  }
+
+  /** Makes a change between the first run of a transaction's body and its commit. */
+  private void overtake(Balsa balsa, StructuresModel model, List<Call> body, Call change) {
+    Step step = new Step(body, true, false);
+    List<String> results = new ArrayList<>();
+    int[] runs = {0};
+    balsa.runInTransaction(tx -> {
+      make(step, within(tx, structures(balsa)), results);
+      // A transaction without a write would take effect at its first read.
+      balsa.counter("commits").within(tx).set(1);
+      if (++runs[0] == 1) {
+        Rival.run(() -> take(balsa, new Step(List.of(change), false, false)));
+      }
+    });
+    List<String> keys = model.keys();
+    var unused = change.model().apply(model);
+    Predicate<String> isUnaffected = keys.equals(model.keys()) ? BLIND.or(READS_KEYS) : BLIND;
+    String what = step + "\novertaken by " + change.name();
+    assertThat(results)
+        .as(what)
+        .isEqualTo(body.stream().map(call -> String.valueOf(call.model().apply(model))).toList());
+    assertThat(runs[0])
+        .as(what)
+        .isLessThanOrEqualTo(body.stream().map(Call::name).allMatch(isUnaffected) ? 1 : 2);
   }
 
   @Test

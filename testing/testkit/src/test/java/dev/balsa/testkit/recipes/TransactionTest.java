@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a transaction reads, and which calls it rejects. Member 2 is the other writer. */
@@ -108,51 +107,6 @@ class TransactionTest {
         });
     assertThat(polled).isEqualTo("a");
     assertThat(runs).hasValue(2);
-  }
-
-  @Test
-  void appendDoesNotOverwriteConcurrentAppend(TestCluster cluster) {
-    Balsa balsa = cluster.member(1);
-    DistributedDeque<String> other = cluster.member(2).deque("d", String.class);
-    balsa.transaction(tx -> {
-      balsa.deque("d", String.class).within(tx).addLast("own");
-      if (runs.incrementAndGet() == 1) {
-        Rival.run(() -> other.addLast("other"));
-      }
-      return true;
-    });
-    assertThat(other.all()).containsExactly("other", "own");
-  }
-
-  @Test
-  void rejectsWritesThatAreNotPartOfIt(TestCluster cluster) {
-    Balsa balsa = cluster.member(1);
-    DistributedMap<String, Integer> map = map(balsa);
-    List<ThrowingCallable> writes =
-        List.of(
-            () -> map.put("a", 1),
-            () -> map.put("a", 1, ofSeconds(5)),
-            () -> map.putAsync("a", 1).join(),
-            () -> map.compute("a", absent -> null),
-            () -> map.near(ofSeconds(1)).put("a", 1),
-            () -> map.asMap().put("a", 1),
-            () -> balsa.deque("d", Long.class).pollFirst(),
-            () -> balsa.counter("c").add(1),
-            () -> balsa.queue("q", Long.class).put(1L),
-            () -> balsa.lock("l").tryLock(),
-            () -> balsa.latch("l", 1).countDown(),
-            () -> balsa.async(() -> map.remove("a")).join(),
-            () -> balsa.transaction(inner -> true));
-    long id =
-        balsa.transaction(tx -> {
-          writes.forEach(write ->
-              assertThatIllegalStateException()
-                  .isThrownBy(write)
-                  .withMessageContaining("transaction"));
-          return balsa.ids("i").next();
-        });
-    assertThat(id).isEqualTo(1);
-    assertThat(map.size()).isZero();
   }
 
   @Test

@@ -238,6 +238,8 @@ class WaitersTest {
   @ParameterizedTest
   @EnumSource
   void waitersReadAgainAfterGap(Recipe recipe) throws Exception {
+    // A waiter that is alone in its instance both opens and closes the shared watch.
+    serve(recipe, 1, () -> {}, () -> {});
     serve(
         recipe,
         4,
