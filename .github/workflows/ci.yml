@@ -27,7 +27,7 @@ jobs:
           distribution: temurin
           java-version: '25'
           cache: maven
-      - run: .ci/run
+      - run: .ci/run --coverage
       - name: Upload the coverage report
         uses: actions/upload-artifact@v7
         with:

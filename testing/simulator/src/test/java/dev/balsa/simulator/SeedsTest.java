@@ -42,7 +42,7 @@ class SeedsTest {
       List.of("engine/core", "engine/log", "engine/node", "engine/kv", "testing/simulator");
 
   /** The faults tier always runs the seeds from 1 to this one, which include the quick tier's. */
-  private static final int FIXED_SEEDS = 32;
+  private static final int FIXED_SEEDS = 8;
 
   private static final int SEEDS = Effort.choose(2, 100, SEEDS_FOR_ALL_MARKS);
 

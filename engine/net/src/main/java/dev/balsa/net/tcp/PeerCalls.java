@@ -95,6 +95,8 @@ public record PeerCalls(Security security, long caller, Build build) {
       Frame.seal(buffer, start, crc);
       buffer.readBytes(socket.getOutputStream(), buffer.readableBytes());
       Frame reply = Frame.readFrom(socket.getInputStream(), 1 + REPLY_BYTES_MAX);
+      // With a timeout, closing a TLS socket waits that long for the peer to close its end.
+      socket.setSoTimeout(0);
       if (reply.type() != FrameType.REPLY) {
         RejectionFrame rejection = RejectionFrame.decode(reply.body());
         // A call has only an address, so it cannot check which member the certificate names.

@@ -4,12 +4,15 @@ import dev.balsa.server.AgedCluster;
 import dev.balsa.server.TextClient;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
+import java.util.Set;
 
 /** Random requests for keys, history, leases and watches. */
 final class KeyWorkload {
   private final Comparison servers;
   private final RandomRequests random;
   private final Deque<WatchPair> watches = new ArrayDeque<>();
+  private final Set<Long> compactions = new HashSet<>();
   private long compacted = Long.MIN_VALUE;
 
   /** Whether a compaction discards only the oldest few revisions. */
@@ -106,7 +109,7 @@ final class KeyWorkload {
   private void history() {
     long revision = random.revision() + (random.chance(20) ? 2 : 0);
     int kind = random.below(5);
-    if ((kind == 1 || kind == 2) && servers.known.avoidsHash(revision, compacted)) {
+    if ((kind == 1 || kind == 2) && servers.known.avoidsHash(revision, compactions)) {
       return;
     }
     switch (kind) {
@@ -125,6 +128,7 @@ final class KeyWorkload {
     finishWatches();
     if (ask("KV/Compact", "physical:true revision:" + revision)) {
       compacted = revision;
+      compactions.add(revision);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.balsa.server.comparison;
 
 import dev.balsa.server.TextClient.Response;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -42,10 +43,10 @@ final class KnownDifferences {
   }
 
   /** Returns whether to skip a hash at the given revision. */
-  boolean avoidsHash(long revision, long compactRevision) {
+  boolean avoidsHash(long revision, Set<Long> compactions) {
     return occurred(
         "etcd returns the hash that it computed during the compaction",
-        revision == compactRevision);
+        compactions.contains(revision));
   }
 
   /** Removes the fields that are allowed to differ from two unequal responses. */
