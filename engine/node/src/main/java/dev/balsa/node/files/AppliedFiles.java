@@ -277,29 +277,29 @@ public final class AppliedFiles {
   }
 
   /** Returns whether the state machine uses any files. Thread-safe. */
-  public boolean exist() {
+  public boolean usesFiles() {
     return !inUse.list().files().isEmpty();
   }
 
-  /** Returns whether the state may be frozen now. Only one spill runs at a time. */
-  public boolean allowsSnapshot() {
-    return spill == null && !scope.isAbandoned();
+  /** Returns whether a spill has started whose result the state machine does not use yet. */
+  public boolean isSpilling() {
+    return spill != null;
   }
 
-  /** Returns whether the state needs a snapshot now, and {@link #allowsSnapshot} one. */
+  /** Returns whether the state needs a snapshot now. Must not be called during a spill. */
   public boolean isSnapshotDue(long appliedIndex) {
-    if (state == null || !allowsSnapshot() || appliedIndex == frozenIndex) {
+    if (state == null || appliedIndex == frozenIndex) {
       return false;
     }
     long nowNanos = clock.nanos();
-    if (retryNanos != NEVER) {
+    if (lastSnapshotFailed()) {
       // The retry is unconditional, because the log is not compacted until it succeeds.
       return nowNanos >= retryNanos;
     }
     FileState.Need need = state.need();
     // The files of a snapshot that was received but not restored take space until the next one.
     if (need == FileState.Need.EVENTUAL_SNAPSHOT
-        || (exist() && snapshotFiles.index() < appliedIndex && hasUnrestoredSnapshot())) {
+        || (usesFiles() && snapshotFiles.index() < appliedIndex && hasUnrestoredSnapshot())) {
       snapshotNanos = Math.min(snapshotNanos, nowNanos + snapshotDelayNanos);
     }
     return need == FileState.Need.SNAPSHOT
@@ -336,10 +336,14 @@ public final class AppliedFiles {
   /** Called if {@link StateMachine#freeze} returned null. */
   public void freezeFailed() {
     if (state != null
-        && (exist() || retryNanos != NEVER || state.need() != FileState.Need.NOTHING)) {
+        && (usesFiles() || lastSnapshotFailed() || state.need() != FileState.Need.NOTHING)) {
       snapshotFailed(RETRY_NANOS);
     }
     releaseClosers();
+  }
+
+  private boolean lastSnapshotFailed() {
+    return retryNanos != NEVER;
   }
 
   private void snapshotFailed(long delayNanos) {
@@ -353,7 +357,7 @@ public final class AppliedFiles {
   public void snapshotBeforeClose(long appliedIndex, CompletableFuture<?> done) {
     closers.add(done);
     closeIndex = appliedIndex;
-    if (!exist() || scope.isAbandoned() || retryNanos != NEVER) {
+    if (!usesFiles() || scope.isAbandoned() || lastSnapshotFailed()) {
       releaseClosers();
     }
   }
@@ -364,17 +368,15 @@ public final class AppliedFiles {
     }
   }
 
-  /** Returns whether the applier must wait for jobs before it applies another entry. */
-  public boolean mustPause() {
-    if (state == null) {
-      return false;
+  /** Asks the state machine whether the applier must wait for jobs before the next entry. */
+  public void updatePause() {
+    boolean needsPause = state != null && state.need() == FileState.Need.PAUSE;
+    if (needsPause && !isPaused()) {
+      pausedNanos = clock.nanos();
+      pauses.incrementAndGet();
+    } else if (!needsPause && isPaused()) {
+      pausedNanos = NEVER;
     }
-    boolean must = state.need() == FileState.Need.PAUSE;
-    if (must != isPaused()) {
-      pausedNanos = must ? clock.nanos() : NEVER;
-      pauses.addAndGet(must ? 1 : 0);
-    }
-    return must;
   }
 
   /**
@@ -384,7 +386,10 @@ public final class AppliedFiles {
    *     that cannot start because of a damaged one
    */
   public void checkPause() {
-    if (!isPaused() || !mustPause()) {
+    if (isPaused()) {
+      updatePause();
+    }
+    if (!isPaused()) {
       return;
     }
     if (readError != null) {
@@ -392,7 +397,7 @@ public final class AppliedFiles {
     }
     boolean isIdle =
         spill == null
-            && retryNanos == NEVER
+            && !lastSnapshotFailed()
             && jobs.stream().allMatch(started -> rebuilds.containsValue(started.job()));
     for (CorruptFileException error : directory.corruptFiles()) {
       if (isIdle && uses(error.name())) {
@@ -401,7 +406,7 @@ public final class AppliedFiles {
     }
   }
 
-  /** Returns the last result of {@link #mustPause}. Thread-safe. */
+  /** Returns the last result of {@link #updatePause}. Thread-safe. */
   public boolean isPaused() {
     return pausedNanos != NEVER;
   }

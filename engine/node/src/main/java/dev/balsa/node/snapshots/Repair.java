@@ -119,9 +119,9 @@ public final class Repair {
     return now != null && now.isStalled();
   }
 
-  /** Returns whether the applier should try to make progress now. */
-  public boolean allowsAttempt(long nowNanos) {
-    return !isFetchingSnapshot() && (blocker == null || nowNanos >= retryNanos);
+  /** Returns whether the applier must still wait before it repeats a failed read. */
+  public boolean isBackingOff() {
+    return blocker != null && context.clock().nanos() < retryNanos;
   }
 
   /** Returns whether a snapshot is wanted even if it has no entries that have not been applied. */

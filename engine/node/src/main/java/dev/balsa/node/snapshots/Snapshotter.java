@@ -4,10 +4,8 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Event;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.AsyncLogger;
-import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.ReadBackException;
-import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.FileList;
 import dev.balsa.log.files.FileRecheck;
 import dev.balsa.log.segments.SegmentedLog;
@@ -19,7 +17,6 @@ import dev.balsa.node.PeerMessage;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
-import dev.balsa.node.StateMachine;
 import dev.balsa.node.Transport;
 import dev.balsa.node.files.FileJobs;
 import dev.balsa.node.turns.Agent;
@@ -30,24 +27,19 @@ import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.NodeContext;
 import dev.balsa.node.turns.NodeRequest;
-import dev.balsa.node.turns.Observers;
 import dev.balsa.node.turns.ReadFailures;
 import dev.balsa.node.turns.RequestErrors;
 import dev.balsa.node.turns.SnapshotterMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes, sends and receives snapshots (§7) and their files, and scrubs durable data, so that this
- * work never delays heartbeats, writes or the state machine.
+ * Writes snapshots (§7), and runs the other slow work on files: transfers, jobs and the scrub. That
+ * work thus never delays heartbeats, writes or the state machine.
  */
 public final class Snapshotter implements Agent {
   /*
@@ -70,7 +62,6 @@ public final class Snapshotter implements Agent {
   private final Mailbox<ApplierMessage> applier;
   private final Lifecycle lifecycle;
   private final Transport transport;
-  private final Observers observers;
   private final NanoClock clock;
   private final @Nullable Executor writer;
   private final IncomingSnapshots receiving;
@@ -79,22 +70,19 @@ public final class Snapshotter implements Agent {
   private final FileRecheck recheck;
   private final @Nullable FileState fileState;
   private final FileJobs jobs;
-  private final Map<Long, OutgoingSnapshot> transfers = new TreeMap<>();
+  private final OutgoingSnapshots sending;
   private final List<SnapshotterMessage> messages = new ArrayList<>();
-  private final SendRate rate;
   private final ReadFailures readFailures = new ReadFailures();
   private SnapshotterMessage.@Nullable Take wanted;
   private SnapshotterMessage.@Nullable Take spilling;
   private @Nullable SnapshotWriteTask writing;
-  private long servedLast;
-  private long retentionCheckNanos = Long.MIN_VALUE;
 
   /**
    * Creates a snapshotter that starts from the latest durable snapshot.
    *
    * @param fileState the state machine's, or null if it has none
    * @param writer runs throttled writes of this member's snapshots, or null to write them within a
-   *     turn
+   *     step
    */
   public Snapshotter(
       SegmentedLog log,
@@ -112,15 +100,14 @@ public final class Snapshotter implements Agent {
     this.applier = context.mailboxes().applier();
     this.lifecycle = context.lifecycle();
     this.transport = context.transport();
-    this.observers = context.observers();
     this.clock = context.clock();
     this.writer = writer;
-    this.rate = new SendRate(limits.sending().sendBytesPerSecond());
+    this.sending = new OutgoingSnapshots(log, limits, context, readFailures);
     this.receiving =
         new IncomingSnapshots(
             log,
             fileState == null ? (own, offered) -> offered : fileState::choose,
-            observers,
+            context.observers(),
             limits.sending().resendMillis() * 1_000_000L);
     this.source = new SnapshotSource(transport, stallNanos());
     long resendNanos = limits.sending().resendMillis() * 1_000_000L;
@@ -128,23 +115,6 @@ public final class Snapshotter implements Agent {
     this.recheck = snapshots.files().recheck(resendNanos);
     this.fileState = fileState;
     this.scrubber = new Scrubber(log, scrub, clock.nanos());
-  }
-
-  /** Creates the snapshotter of a node. */
-  public static Snapshotter of(
-      SegmentedLog log,
-      NodeSettings settings,
-      StateMachine machine,
-      NodeContext context,
-      @Nullable Executor writer) {
-    return new Snapshotter(
-        log,
-        settings.snapshots(),
-        settings.scrub(),
-        machine.fileState(),
-        settings.files(),
-        context,
-        writer);
   }
 
   /**
@@ -155,7 +125,7 @@ public final class Snapshotter implements Agent {
   @Override
   public int doWork() {
     int done = inbox.drain(messages);
-    long turnNanos = clock.nanos();
+    long stepStartNanos = clock.nanos();
     try {
       for (int i = 0; i < messages.size(); i++) {
         handle(messages.get(i));
@@ -163,7 +133,9 @@ public final class Snapshotter implements Agent {
       messages.clear();
       write();
       done += stepJobs() + recheck.step(clock.nanos());
-      return done + advanceTransfers(turnNanos) + scrubber.step(clock.nanos());
+      done += sending.step(stepStartNanos);
+      receiving.expire(clock.nanos(), stallNanos());
+      return done + scrubber.step(clock.nanos());
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write or read a snapshot: " + e.getMessage(), e);
     }
@@ -173,25 +145,21 @@ public final class Snapshotter implements Agent {
     switch (message) {
       case SnapshotterMessage.Take newest ->
           wanted = wanted == null ? newest : newest.replacing(wanted);
-      case SnapshotterMessage.Wake wake -> {}
+      case SnapshotterMessage.Wake ignored -> {} // only wakes the snapshotter
       case SnapshotterMessage.Maintain maintain -> jobs.start(maintain.task(), maintain.others());
       case SnapshotterMessage.Discard before -> discard(before.appliedIndex());
       case SnapshotterMessage.Fetch request -> fetch(request);
       case SnapshotterMessage.Requested requested -> offer(requested.from(), requested.request());
-      case SnapshotterMessage.RepairRequested repairRequested ->
-          answer(repairRequested.from(), repairRequested.request());
-      case SnapshotterMessage.RepairAnswered repairAnswered ->
-          answered(repairAnswered.from(), repairAnswered.response());
-      case SnapshotterMessage.Send send -> begin(send.to());
-      case SnapshotterMessage.Deposed deposed -> {
-        for (long to : List.copyOf(transfers.keySet())) {
-          end(to, false);
-        }
-      }
+      case SnapshotterMessage.RepairRequested requested ->
+          answer(requested.from(), requested.request());
+      case SnapshotterMessage.RepairAnswered answered ->
+          answered(answered.from(), answered.response());
+      case SnapshotterMessage.Send send -> sending.begin(send.to());
+      case SnapshotterMessage.Deposed ignored -> sending.abortAll();
       case SnapshotterMessage.Chunk chunk -> receive(chunk.from(), chunk.chunk());
       case SnapshotterMessage.Response response ->
-          acknowledged(response.from(), response.response());
-      case SnapshotterMessage.Lost connection -> end(connection.member(), false);
+          sending.acknowledged(response.from(), response.response());
+      case SnapshotterMessage.Lost connection -> sending.end(connection.member(), false);
     }
   }
 
@@ -216,7 +184,7 @@ public final class Snapshotter implements Agent {
     }
   }
 
-  /** Makes one step per turn, so that jobs and transfers alternate. */
+  /** Advances the jobs only once, so that jobs and transfers alternate. */
   private int stepJobs() throws IOException {
     int done = jobs.step(clock.nanos());
     SnapshotterMessage.Take take = spilling;
@@ -239,18 +207,18 @@ public final class Snapshotter implements Agent {
 
   private void startWriting(SnapshotterMessage.Take next, @Nullable FileList files)
       throws IOException {
-    SnapshotWriteTask snapshotWriteTask =
+    SnapshotWriteTask task =
         new SnapshotWriteTask(
             next,
             files,
             snapshots,
             limits.writeBytesPerSecondAfter(snapshots.recentBytes()),
             () -> inbox.add(SnapshotterMessage.Wake.INSTANCE));
-    writing = snapshotWriteTask;
+    writing = task;
     if (writer == null) {
-      snapshotWriteTask.writeUnthrottled();
+      task.writeUnthrottled();
     } else {
-      writer.execute(snapshotWriteTask::writeThrottled);
+      writer.execute(task::writeThrottled);
     }
     endWriting();
   }
@@ -269,15 +237,15 @@ public final class Snapshotter implements Agent {
   }
 
   private void endWriting() throws IOException {
-    SnapshotWriteTask snapshotWriteTask = writing;
-    if (snapshotWriteTask == null || !snapshotWriteTask.isDone()) {
+    SnapshotWriteTask task = writing;
+    if (task == null || !task.isDone()) {
       return;
     }
     writing = null;
-    SnapshotterMessage.Take take = snapshotWriteTask.take();
+    SnapshotterMessage.Take take = task.take();
     NotDone failure = RequestErrors.stopped("the snapshot could not be written");
     try {
-      snapshotWriteTask.result();
+      task.result();
       failure = null;
       // A newer snapshot may have arrived from another member during the write.
       if (take.meta().equals(snapshots.newest())) {
@@ -305,26 +273,6 @@ public final class Snapshotter implements Agent {
     }
   }
 
-  private void begin(long to) throws IOException {
-    OutgoingSnapshot before = transfers.remove(to);
-    if (before != null) {
-      before.close();
-    }
-    OfferedSnapshot offered;
-    try {
-      offered = new OfferedSnapshot(snapshots.openNewest());
-    } catch (IOException e) {
-      readFailures.tolerate("the snapshot", e, clock.nanos());
-      long index = Objects.requireNonNull(snapshots.newest()).index();
-      consensus.add(new ConsensusMessage.Done(new Event.SnapshotSent(to, index, false)));
-      return;
-    }
-    transfers.put(
-        to,
-        new OutgoingSnapshot(
-            to, log.durableTerm(), offered, limits.sending(), transport, clock.nanos()));
-  }
-
   private void fetch(SnapshotterMessage.Fetch fetch) {
     long nowNanos = clock.nanos();
     if (!receiving.isActive(nowNanos)) {
@@ -334,12 +282,12 @@ public final class Snapshotter implements Agent {
 
   /** Responds to a request, which is repeated if it had to wait for a new snapshot. */
   private void offer(long to, PeerMessage.SnapshotRequest request) throws IOException {
-    if (transfers.containsKey(to) || snapshots.files().isCorrupt()) {
+    if (sending.isSendingTo(to) || snapshots.files().isCorrupt()) {
       return;
     }
     SnapshotMeta newest = snapshots.newest();
     if (newest != null && newest.index() > request.afterIndex()) {
-      begin(to);
+      sending.begin(to);
     } else if (wanted == null && writing == null && spilling == null) {
       applier.add(new ApplierMessage.SnapshotRequested(request.afterIndex()));
     }
@@ -370,29 +318,6 @@ public final class Snapshotter implements Agent {
     }
   }
 
-  private void acknowledged(long from, PeerMessage.SnapshotChunkResponse response)
-      throws IOException {
-    OutgoingSnapshot outgoingSnapshot = transfers.get(from);
-    if (outgoingSnapshot == null || outgoingSnapshot.meta().index() != response.index()) {
-      return;
-    }
-    if (response.durable()) {
-      end(from, true);
-    } else {
-      outgoingSnapshot.handleResponse(response, clock.nanos());
-    }
-  }
-
-  private void end(long to, boolean arrived) throws IOException {
-    OutgoingSnapshot outgoingSnapshot = transfers.remove(to);
-    if (outgoingSnapshot != null) {
-      outgoingSnapshot.close();
-      consensus.add(
-          new ConsensusMessage.Done(
-              new Event.SnapshotSent(to, outgoingSnapshot.meta().index(), arrived)));
-    }
-  }
-
   private void receive(long from, PeerMessage.SnapshotChunk chunk) throws IOException {
     PeerMessage.SnapshotChunkResponse response = receiving.handle(from, chunk, clock.nanos());
     if (response == null) {
@@ -403,103 +328,6 @@ public final class Snapshotter implements Agent {
       consensus.add(new ConsensusMessage.Done(new Event.SnapshotReceived(chunk.meta())));
     }
     transport.send(from, response);
-  }
-
-  private int advanceTransfers(long turnNanos) throws IOException {
-    long nowNanos = clock.nanos();
-    int sent = 0;
-    List<Long> stalled = new ArrayList<>();
-    for (Map.Entry<Long, OutgoingSnapshot> each : transfers.entrySet()) {
-      if (each.getValue().hasStalled(nowNanos)) {
-        stalled.add(each.getKey());
-      } else {
-        each.getValue().probeIfOverdue(nowNanos);
-      }
-    }
-    for (long to : stalled) {
-      end(to, false);
-    }
-    limitRetention(nowNanos);
-    while (sendOne(turnNanos, nowNanos)) {
-      sent++;
-    }
-    receiving.expire(nowNanos, stallNanos());
-    return sent;
-  }
-
-  /**
-   * Aborts the transfers that retain too much of a disk that is low on space. The receiver keeps
-   * the state files that have arrived, and is offered the latest snapshot next.
-   */
-  private void limitRetention(long nowNanos) throws IOException {
-    if (transfers.isEmpty() || nowNanos < retentionCheckNanos) {
-      return;
-    }
-    SnapshotLimits.Space space = limits.space();
-    retentionCheckNanos = nowNanos + space.freeCheckMillis() * 1_000_000L;
-    for (OutgoingSnapshot outgoingSnapshot : List.copyOf(transfers.values())) {
-      long bytes = outgoingSnapshot.retainedBytes(log);
-      if (bytes > space.lowSpaceRetainedBytes() && isLowOnSpace()) {
-        LOGGER.log(
-            System.Logger.Level.WARNING,
-            ("aborted the snapshot transfer to member %d, which retained %d bytes while disk space"
-                    + " is low. If this repeats, free disk space, write less, or raise the transfer"
-                    + " rate")
-                .formatted(outgoingSnapshot.to(), bytes));
-        observers.snapshotTransferAborted();
-        end(outgoingSnapshot.to(), false);
-      }
-    }
-  }
-
-  private boolean isLowOnSpace() {
-    try {
-      return log.isFull() || snapshots.freeBytes() < limits.space().freeBytesMin();
-    } catch (IOException unknown) {
-      // If the disk has failed, the next write reports it.
-      return false;
-    }
-  }
-
-  /** Sends a chunk to the next follower in round-robin order, if the rate limit allows. */
-  private boolean sendOne(long turnNanos, long nowNanos) throws IOException {
-    OutgoingSnapshot next = null;
-    for (OutgoingSnapshot each : transfers.values()) {
-      boolean inTurn = next == null || (next.to() <= servedLast && each.to() > servedLast);
-      if (inTurn && each.canSend()) {
-        next = each;
-      }
-    }
-    if (next == null) {
-      return false;
-    }
-    if (!rate.allows(nowNanos)) {
-      transfers.values().forEach(held -> held.throttled(nowNanos));
-      return false;
-    }
-    servedLast = next.to();
-    try {
-      rate.sent(next.send(nowNanos), turnNanos);
-    } catch (CorruptFileException reportedForRepair) {
-      end(next.to(), false);
-    } catch (CorruptSnapshotException corrupt) {
-      if (next.meta().equals(snapshots.newest())) {
-        throw corrupt;
-      }
-      // The corrupt snapshot is obsolete, so the node can continue. The next attempt sends the
-      // latest one.
-      LOGGER.log(
-          System.Logger.Level.WARNING,
-          "stopped sending an old snapshot of entry "
-              + next.meta().index()
-              + ": "
-              + corrupt.getMessage());
-      end(next.to(), false);
-    } catch (IOException e) {
-      readFailures.tolerate("the snapshot", e, nowNanos);
-      end(next.to(), false);
-    }
-    return true;
   }
 
   private long stallNanos() {
@@ -516,13 +344,7 @@ public final class Snapshotter implements Agent {
     long deadline = Math.min(receiving.deadlineNanos(stallNanos()), scrubber.deadlineNanos());
     deadline =
         Math.min(deadline, Math.min(recheck.deadlineNanos(), jobs.deadlineNanos(clock.nanos())));
-    for (OutgoingSnapshot outgoingSnapshot : transfers.values()) {
-      deadline = Math.min(deadline, outgoingSnapshot.deadlineNanos());
-      if (outgoingSnapshot.canSend()) {
-        deadline = Math.min(deadline, rate.freeNanos());
-      }
-    }
-    return deadline;
+    return Math.min(deadline, sending.deadlineNanos());
   }
 
   /** Aborts all transfers and deletes the unfinished files. */
@@ -550,10 +372,7 @@ public final class Snapshotter implements Agent {
       jobs.close();
       scrubber.close();
       receiving.close();
-      for (Iterator<OutgoingSnapshot> all = transfers.values().iterator(); all.hasNext(); ) {
-        all.next().close();
-        all.remove();
-      }
+      sending.close();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -37,14 +37,14 @@ final class MutantsOfSnapshots {
               "M31a",
               "log compacted before the snapshot is written",
               NODE + "snapshots/Snapshotter.java",
-              "writing = snapshotWriteTask;",
+              "writing = task;",
               """
               consensus.add(
                           new ConsensusMessage.Done(
                               new Event.SnapshotTaken(
                                   next.meta(),
                                   log.discardableIndex(next.meta().index(), limits.keptBytes()))));
-                      writing = snapshotWriteTask;\
+                      writing = task;\
               """),
           usual(
               "M31b",

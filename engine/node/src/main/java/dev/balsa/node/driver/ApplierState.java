@@ -1,0 +1,55 @@
+package dev.balsa.node.driver;
+
+/**
+ * What the applier may do. It is in the first of these states whose description holds. The state is
+ * derived whenever it is needed, and never stored. For the exits of each state, see
+ * docs/design/store.md#states-of-the-applier.
+ */
+enum ApplierState {
+  /** A repair is fetching a snapshot, which must include every entry that has been applied. */
+  FETCHING_SNAPSHOT,
+
+  /** A file or the log could not be read, and the delay before the next attempt has not passed. */
+  BACKING_OFF,
+
+  /** The state machine is unusable until a snapshot has been restored. */
+  RESTORING,
+
+  /**
+   * A command has stopped at an unreadable file. A wrapper of the state machine may have applied
+   * its part, so the command must be repeated before any snapshot, even if a pause is due.
+   */
+  REPEATING_COMMAND,
+
+  /** The restored snapshot is ahead of the core, which would reject another of that entry. */
+  AHEAD_OF_COMMIT,
+
+  /** The state machine has asked for a pause, and a spill is running. */
+  PAUSED_FOR_SPILL,
+
+  /** The state machine has asked for a pause, which a new spill or a merge must end. */
+  PAUSED,
+
+  /** A spill is running. Only one runs at a time, and every snapshot may need one. */
+  SPILLING,
+
+  /** Nothing restricts the applier. */
+  READY;
+
+  /** Returns whether the applier may start jobs, and try whatever else this state allows. */
+  boolean mayAdvance() {
+    return this != FETCHING_SNAPSHOT && this != BACKING_OFF && this != RESTORING;
+  }
+
+  boolean mayApply() {
+    return switch (this) {
+      case REPEATING_COMMAND, SPILLING, READY -> true;
+      case FETCHING_SNAPSHOT, BACKING_OFF, RESTORING, AHEAD_OF_COMMIT, PAUSED_FOR_SPILL, PAUSED ->
+          false;
+    };
+  }
+
+  boolean mayTakeSnapshot() {
+    return this == PAUSED || this == READY;
+  }
+}
