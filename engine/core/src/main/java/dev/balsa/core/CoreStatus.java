@@ -16,6 +16,8 @@ import java.util.List;
  *     it (§6)
  * @param configurationIsCommitted whether the configuration is known to be committed
  * @param diskFull whether the disk has no space for more entries
+ * @param uncommittedBytes on the leader, the size of the uncommitted entries that count toward
+ *     {@link Settings#uncommittedBytesMax}; otherwise 0
  * @param followers on the leader, the followers that have responded in this term, in order of
  *     member ID; otherwise empty. The list may be a live view that any thread can read
  */
@@ -31,6 +33,7 @@ public record CoreStatus(
     ConfigurationAt configuration,
     boolean configurationIsCommitted,
     boolean diskFull,
+    long uncommittedBytes,
     List<FollowerStatus> followers) {
   /**
    * Returns whether this server rejects writes for lack of disk space: its own disk is full, or it
@@ -61,6 +64,7 @@ public record CoreStatus(
         configuration,
         configurationIsCommitted,
         diskFull,
+        uncommittedBytes,
         List.copyOf(followers));
   }
 }

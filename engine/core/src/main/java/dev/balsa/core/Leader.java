@@ -128,6 +128,10 @@ final class Leader implements Role {
     state.effects().respond(new Effect.Proposed(proposal.id(), first, count, state.term()));
   }
 
+  long uncommittedBytes() {
+    return uncommittedBytes;
+  }
+
   /** Appends a configuration, which takes effect immediately, and returns its index. */
   long append(Configuration configuration) {
     long index = log.lastIndex() + 1;

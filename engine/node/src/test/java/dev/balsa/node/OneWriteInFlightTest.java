@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
+import dev.balsa.core.ConfigurationAt;
+import dev.balsa.core.CoreStatus;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Event;
 import dev.balsa.core.RoleName;
@@ -33,9 +35,29 @@ class OneWriteInFlightTest {
       NodeSettings.of(1, new Configuration(List.of(1L, 2L, 3L)), 7);
   private OpenRequests requests = Requests.table(settings, transport, toApplier);
 
-  private static void lead(OpenRequests requests) {
+  private void lead(OpenRequests requests) {
     requests.changed(0, new Effect.RoleChanged(RoleName.LEADER, 5));
-    requests.writeInFlight(true);
+    turned(/* durableIndex= */ 0, /* uncommittedBytes= */ 0);
+  }
+
+  /** Reports a turn of a leader whose log ends at index 1. */
+  private void turned(long durableIndex, long uncommittedBytes) {
+    var configuration = new ConfigurationAt(0, settings.configuration());
+    requests.turned(
+        new CoreStatus(
+            RoleName.LEADER,
+            5,
+            1,
+            1,
+            1,
+            durableIndex,
+            0,
+            0,
+            configuration,
+            true,
+            false,
+            uncommittedBytes,
+            List.of()));
   }
 
   private void dispatch(long millis) {
@@ -56,7 +78,7 @@ class OneWriteInFlightTest {
     dispatch(1);
     assertThat(events).containsExactly(new Event.Read(2));
     events.clear();
-    requests.writeInFlight(false);
+    turned(/* durableIndex= */ 1, /* uncommittedBytes= */ 0);
     dispatch(2);
     assertThat(events)
         .containsExactly(
@@ -85,10 +107,11 @@ class OneWriteInFlightTest {
     Settings small = new Settings(400, 80, 4000, 1024, 4096, 4096, 4096, 10);
     requests = Requests.table(settings.withConsensus(small), transport, toApplier);
     lead(requests);
-    requests.writeInFlight(false);
+    turned(/* durableIndex= */ 1, /* uncommittedBytes= */ 0);
     events.clear();
     requests.add(0, 2, new ForwardedProposal(1, commands("x".repeat(3000))), events);
     requests.add(0, 3, new ForwardedProposal(1, commands("y".repeat(3000))), events);
+    turned(/* durableIndex= */ 1, /* uncommittedBytes= */ 3000);
     dispatch(2499);
     assertThat(events).hasSize(1);
     dispatch(2500);

@@ -95,6 +95,7 @@ class ReplicaReplacementTest {
             new ConfigurationAt(members.index(), members.configuration()),
             members.isCommitted(),
             false,
+            /* uncommittedBytes= */ 0,
             List.of());
     NodeStatus status =
         new NodeStatus(

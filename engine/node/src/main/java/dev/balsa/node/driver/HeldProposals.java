@@ -1,34 +1,44 @@
 package dev.balsa.node.driver;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.CoreStatus;
 import dev.balsa.core.Entry;
 import dev.balsa.core.Event;
+import dev.balsa.core.RoleName;
 import dev.balsa.node.NodeSettings;
 import java.util.ArrayDeque;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 
 /**
- * The batches of commands, local or forwarded, that wait on the leader until its log has room for
- * them. The core would reject a batch that exceeds its limit on uncommitted bytes, although the
- * next commit usually frees enough. Held batches leave in order of arrival, so that neither a
- * member nor a large batch starves. Confined to the consensus loop.
+ * Decides when a batch of commands, local or forwarded, may go to the leader's core, and holds it
+ * until then. There are two rules:
+ *
+ * <ol>
+ *   <li>A leader has one write in flight, until that is durable or committed. The commands that
+ *       arrive in the meantime form the next write. Concurrent writes used more CPU time and were
+ *       no faster.
+ *   <li>A batch waits for room below the limit on uncommitted bytes. The core would reject it,
+ *       although the next commit usually frees enough.
+ * </ol>
+ *
+ * <p>Batches leave in order of arrival, so that neither a member nor a large batch starves.
+ * Confined to the consensus loop.
  */
 final class HeldProposals {
   private record Held(Event.Propose event, long bytes, long untilNanos) {}
 
-  /** A batch that was passed to the core and has been neither rejected nor committed. */
-  private record Uncommitted(long bytes, int commands, long lastIndex) {}
-
   private final long bytesMax;
   private final long holdNanos;
   private final Queue<Held> held = new ArrayDeque<>();
-  private final Map<Long, Uncommitted> uncommitted = new LinkedHashMap<>();
   private long heldBytes;
-  private long uncommittedBytes;
+  private boolean writeInFlight;
+
+  /** The room that the core reported after its last turn, less the batches released since. */
+  private long roomBytes;
+
+  /** False if this member is not the leader or its disk is full, so that waiting would not help. */
+  private boolean mayHold;
 
   HeldProposals(NodeSettings settings) {
     bytesMax = settings.consensus().uncommittedBytesMax();
@@ -36,7 +46,7 @@ final class HeldProposals {
     holdNanos = settings.limits().timeouts().requestTimeoutMillis() * 1_000_000L / 2;
   }
 
-  /** Adds a batch. If too many bytes are held, it is added to {@code events} instead. */
+  /** Holds a batch, or adds it to {@code events} if it may leave or too many bytes are held. */
   void add(long nowNanos, Event.Propose event, List<Event> events) {
     long bytes = 0;
     for (Bytes command : event.commands()) {
@@ -49,17 +59,14 @@ final class HeldProposals {
       held.add(batch);
       heldBytes += bytes;
     }
+    release(nowNanos, events);
   }
 
-  /**
-   * Adds the batches that fit in the log, or have waited too long, to {@code events}.
-   *
-   * @param all whether to add every batch, because the core will reject it for another reason
-   */
-  void release(long nowNanos, boolean all, List<Event> events) {
-    for (Held next = held.peek(); next != null; next = held.peek()) {
-      boolean fits = uncommittedBytes == 0 || uncommittedBytes + next.bytes <= bytesMax;
-      if (!all && !fits && nowNanos < next.untilNanos) {
+  /** Adds the batches that may leave, or have waited too long for room, to {@code events}. */
+  void release(long nowNanos, List<Event> events) {
+    for (Held next = held.peek(); next != null && !writeInFlight; next = held.peek()) {
+      boolean fits = next.bytes <= roomBytes || roomBytes == bytesMax;
+      if (mayHold && !fits && nowNanos < next.untilNanos) {
         return;
       }
       held.remove();
@@ -70,43 +77,18 @@ final class HeldProposals {
 
   private void pass(Held batch, List<Event> events) {
     events.add(batch.event);
-    uncommitted.put(
-        batch.event.id(),
-        new Uncommitted(batch.bytes, batch.event.commands().size(), Long.MAX_VALUE));
-    uncommittedBytes += batch.bytes;
+    roomBytes -= batch.bytes;
   }
 
-  /** Called when the core has appended the batch with the given ID, if it is one. */
-  void appended(long id, long firstIndex) {
-    uncommitted.computeIfPresent(
-        id,
-        (same, batch) ->
-            new Uncommitted(batch.bytes, batch.commands, firstIndex + batch.commands - 1));
+  /** Takes the state of the log from the core, which has handled every batch that was released. */
+  void turned(CoreStatus core) {
+    roomBytes = bytesMax - core.uncommittedBytes();
+    mayHold = core.role() == RoleName.LEADER && !core.diskFull();
+    writeInFlight = mayHold && Math.max(core.durableIndex(), core.commitIndex()) < core.lastIndex();
   }
 
-  /** Called when the core has rejected the batch with the given ID, if it is one. */
-  void rejected(long id) {
-    Uncommitted batch = uncommitted.remove(id);
-    if (batch != null) {
-      uncommittedBytes -= batch.bytes;
-    }
-  }
-
-  /** Called when the commit index advances. */
-  void committed(long index) {
-    for (Iterator<Uncommitted> oldest = uncommitted.values().iterator(); oldest.hasNext(); ) {
-      Uncommitted batch = oldest.next();
-      if (batch.lastIndex > index) {
-        return;
-      }
-      oldest.remove();
-      uncommittedBytes -= batch.bytes;
-    }
-  }
-
-  /** Called when this member's role changes. A leader counts only entries of the current term. */
-  void roleChanged() {
-    uncommitted.clear();
-    uncommittedBytes = 0;
+  /** Returns whether no batch can leave before the next turn, whatever its size. */
+  boolean isWriteInFlight() {
+    return writeInFlight;
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.node.driver;
 
+import dev.balsa.core.CoreStatus;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Event;
 import dev.balsa.core.HardState;
@@ -63,11 +64,6 @@ public final class OpenRequests {
    * and has been silent for an election timeout. A leader that transfers its leadership still
    * responds, but its successor's first message may arrive earlier. Reads have no side effects and
    * are always retried.
-   *
-   * A leader keeps one write in flight, until it is durable or committed. Commands that arrive in
-   * the meantime, local or forwarded, wait here and form the next write; concurrent writes used
-   * more CPU and were no faster. They also wait while the log has too many uncommitted bytes. The
-   * number of bytes waiting here is limited, and the core rejects the rest.
    */
 
   /** The minimum interval between scans for expired requests. */
@@ -113,9 +109,6 @@ public final class OpenRequests {
 
   /** Equals the core's term while a leader is known, because a new term clears the leader. */
   private long leaderTerm;
-
-  /** True if this member is the leader and has a write in flight. */
-  private boolean writeInFlight;
 
   private long expiryNanos = Long.MAX_VALUE;
 
@@ -173,9 +166,9 @@ public final class OpenRequests {
         }
       }
       case NodeRequest.Upgrade upgrade -> upgrades.add(upgrade);
-      case NodeRequest.Change elsewhere ->
+      case NodeRequest.Change misrouted ->
           throw new IllegalStateException("this request belongs to the ChangeForwarder");
-      case NodeRequest.TakeSnapshot elsewhere ->
+      case NodeRequest.TakeSnapshot misrouted ->
           throw new IllegalStateException("snapshot requests belong on the applier thread");
     }
   }
@@ -191,13 +184,6 @@ public final class OpenRequests {
       transport.send(from, open.rejected(Rejection.UNREADABLE, HardState.NONE));
     } else {
       held.add(nowNanos, new Event.Propose(register(open), request.commands(), from), events);
-      release(nowNanos, events);
-    }
-  }
-
-  private void release(long nowNanos, List<Event> events) {
-    if (!writeInFlight) {
-      held.release(nowNanos, !isLeader || reserve.isDiskFull(), events);
     }
   }
 
@@ -214,37 +200,30 @@ public final class OpenRequests {
     return id;
   }
 
-  /**
-   * Called after each turn of the core.
-   *
-   * @param inFlight whether this member is the leader, has a write in flight, and has disk space
-   */
-  public void writeInFlight(boolean inFlight) {
-    writeInFlight = inFlight;
+  /** Returns whether new commands would only wait, so that they need not wake the loop. */
+  boolean holdsProposals() {
+    return held.isWriteInFlight();
   }
 
   /** Sends the queued commands and reads to the leader, if it is reachable. */
   public void dispatch(long nowNanos, List<Event> events) {
-    release(nowNanos, events);
+    held.release(nowNanos, events);
     if (reserve.isDiskFull() && !isLeader) {
       fail(
           waiting.take(each -> each instanceof Proposal own && !reserve.forwards(own.command())),
           RequestErrors.ownDiskFull());
     }
-    waiting.dispatch(nowNanos, isLeader, leader, leaderTerm, writeInFlight, events);
-    release(nowNanos, events);
+    waiting.dispatch(nowNanos, isLeader, leader, leaderTerm, events);
     upgrades.dispatch(nowNanos, isLeader, leader, changes.members(), events);
   }
 
   /** Called when the commit index advances. */
-  public void committed(long index) {
-    held.committed(index);
+  public void committed() {
     upgrades.committed();
   }
 
   /** Called when commands or a membership change have been appended, locally or by the leader. */
   public void proposed(long id, long firstIndex, long term) {
-    held.appended(id, firstIndex);
     upgrades.appended(id, firstIndex);
     switch (byId.remove(id)) {
       case Proposals own ->
@@ -279,7 +258,6 @@ public final class OpenRequests {
    */
   public void rejected(long nowNanos, long id, Rejection rejection, long leaderHint) {
     long self = settings.member();
-    held.rejected(id);
     upgrades.rejected(id, rejection, leaderHint);
     switch (byId.remove(id)) {
       case Proposals own ->
@@ -360,7 +338,6 @@ public final class OpenRequests {
   /** Called when this member's role changes. */
   public void changed(long nowNanos, Effect.RoleChanged effect) {
     isLeader = effect.role() == RoleName.LEADER;
-    held.roleChanged();
     leaderChanged(nowNanos);
   }
 
@@ -413,7 +390,8 @@ public final class OpenRequests {
   }
 
   /** Called after each turn. Fails pending membership changes if leadership was lost. */
-  public void turned() {
+  public void turned(CoreStatus core) {
+    held.turned(core);
     if (!isLeader) {
       changes.failAll("leadership was lost during the membership change; check the member list");
       upgrades.notLeader();
@@ -460,7 +438,7 @@ public final class OpenRequests {
   public void expire(long nowNanos) {
     if (nowNanos >= expiryNanos) {
       int timeoutMillis = settings.limits().timeouts().requestTimeoutMillis();
-      if (writeInFlight) {
+      if (held.isWriteInFlight()) {
         fail(
             waiting.take(each -> each instanceof Proposal && isExpired(each, nowNanos)),
             RequestErrors.slowDisk(timeoutMillis));

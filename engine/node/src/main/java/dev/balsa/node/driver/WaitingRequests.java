@@ -122,16 +122,9 @@ final class WaitingRequests {
    *
    * @param isLeader whether this member is the leader, in which case the requests go to its own
    *     core as events
-   * @param writeInFlight whether this member is the leader and has a write in flight, in which case
-   *     commands are held
    */
-  void dispatch(
-      long nowNanos,
-      boolean isLeader,
-      long leader,
-      long term,
-      boolean writeInFlight,
-      List<Event> events) {
+  void dispatch(long nowNanos, boolean isLeader, long leader, long term, List<Event> events) {
+
     if (nowNanos < retryAtNanos) {
       return;
     }
@@ -140,7 +133,8 @@ final class WaitingRequests {
       return;
     }
     long to = isLeader ? settings.member() : leader;
-    if (!writeInFlight) {
+    // Commands that could not leave stay here, where they can still expire as "not done".
+    if (!held.isWriteInFlight()) {
       propose(nowNanos, to, isLeader, events);
     }
     if (!reads.isEmpty()) {
@@ -154,7 +148,6 @@ final class WaitingRequests {
       long id = ids.applyAsLong(new Proposals(to, batch));
       if (isLeader) {
         held.add(nowNanos, new Event.Propose(id, commands), events);
-        held.release(nowNanos, false, events);
       } else {
         transport.send(to, new ForwardedProposal(id, commands));
       }

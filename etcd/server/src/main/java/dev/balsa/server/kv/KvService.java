@@ -107,7 +107,18 @@ public final class KvService {
   }
 
   private void write(Call call, RequestOp request) {
-    reads.respondToWrite(call, request, response -> message(call, response));
+    store.write(
+        call,
+        request,
+        delivery -> {
+          call.applied();
+          ResponseOp response = delivery.response();
+          if (delivery.view() == null && delivery.heapBytes() <= Call.WHOLE_BYTES_MAX) {
+            call.respond(message(call, response).build());
+          } else {
+            reads.respondWithPairs(call, delivery, () -> message(call, response));
+          }
+        });
   }
 
   private LazyMessage message(Call call, ResponseOp response) {

@@ -2,11 +2,10 @@ package dev.balsa.server.rpc;
 
 import com.google.protobuf.Message;
 import dev.balsa.kv.RequestBudget;
+import dev.balsa.kv.ResponseWaiters.Delivery;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
-import dev.balsa.kv.requests.RequestOp;
-import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.table.BlockingGuard;
 import dev.balsa.log.files.DeletedFileException;
 import dev.balsa.server.encoding.LazyMessage;
@@ -14,7 +13,6 @@ import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
 import dev.balsa.server.limits.Limit;
 import java.util.Iterator;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -158,29 +156,17 @@ public final class StoreReads {
   }
 
   /**
-   * Proposes a write, as by {@link StoreAccess#write}, and responds with the pairs that it has
-   * read. An applied write cannot run again, so it neither waits for memory nor times out.
+   * Responds with the pairs that a write has read. An applied write cannot run again, so it neither
+   * waits for memory nor times out.
    */
-  public void respondToWrite(
-      Call call, RequestOp request, Function<ResponseOp, LazyMessage> message) {
-    store.write(
-        call,
-        request,
-        delivery -> {
-          call.applied();
-          ResponseOp response = delivery.response();
-          StoreView view = delivery.view();
-          if (view == null && delivery.heapBytes() <= Call.WHOLE_BYTES_MAX) {
-            call.respond(message.apply(response).build());
-            return;
-          }
-          Sender sender = new Sender(call);
-          if (view != null) {
-            sender.retain(view);
-            sender.transfer.readFrom(readers, view.pin(), this::lacksSpace);
-          }
-          sender.transfer.start(() -> message.apply(response), delivery.heapBytes());
-        });
+  public void respondWithPairs(Call call, Delivery delivery, Supplier<LazyMessage> message) {
+    Sender sender = new Sender(call);
+    StoreView view = delivery.view();
+    if (view != null) {
+      sender.retain(view);
+      sender.transfer.readFrom(readers, view.pin(), this::lacksSpace);
+    }
+    sender.transfer.start(message, delivery.heapBytes());
   }
 
   /** The memory and the view that a call holds until it ends, or until the budget cancels it. */

@@ -77,13 +77,13 @@ final class MutantsOfNode {
           usual(
               "N1",
               "commands keep waiting for a write of a deposed leader",
-              NODE + "driver/ConsensusLoop.java",
-              "coreStatus.role() == RoleName.LEADER\n            && ",
-              "(writeInFlight && coreStatus.role() != RoleName.LEADER)\n            || "),
+              NODE + "driver/HeldProposals.java",
+              "writeInFlight = mayHold && ",
+              "writeInFlight = (writeInFlight && core.role() != RoleName.LEADER) || mayHold && "),
           usual(
               "N2",
               "commands waiting for a write have no deadline",
               NODE + "driver/OpenRequests.java",
               "if (nowNanos >= expiryNanos) {",
-              "if (nowNanos >= expiryNanos && !writeInFlight) {"));
+              "if (nowNanos >= expiryNanos && !held.isWriteInFlight()) {"));
 }
