@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.testing.LintTest;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The dependencies between directories, modules and packages, as ARCHITECTURE.md shows them. */
@@ -26,6 +28,46 @@ final class LayersTest {
           "teaching",
           "cli",
           "bench");
+
+  private static final List<Arrow> ARROWS =
+      Pattern.compile("(?m)^ +(\\w+).* --> (\\w+)")
+          .matcher(Modules.read("ARCHITECTURE.md"))
+          .results()
+          .map(match -> new Arrow(match.group(1), match.group(2)))
+          .toList();
+
+  /** An arrow of the diagram, whose nodes are named after top-level directories. */
+  private record Arrow(String from, String to) {}
+
+  @Test
+  void everyArrowIsADependency() {
+    assertThat(ARROWS).isNotEmpty().allMatch(arrow -> uses(arrow.from(), arrow.to()));
+  }
+
+  @Test
+  void everyDependencyFollowsArrows() {
+    List<String> directories =
+        LAYERS.stream().map(layer -> layer.replaceFirst("/.*", "")).distinct().toList();
+    for (String from : directories) {
+      assertThat(directories)
+          .filteredOn(to -> uses(from, to))
+          .as("the directories that %s uses", from)
+          .isSubsetOf(reachable(from).toList());
+    }
+  }
+
+  private static boolean uses(String from, String to) {
+    return MAIN.stream()
+        .filter(in(from))
+        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+        .map(dependency -> dependency.getTargetClass())
+        .anyMatch(in(to));
+  }
+
+  private static Stream<String> reachable(String from) {
+    Stream<Arrow> outgoing = ARROWS.stream().filter(arrow -> arrow.from().equals(from));
+    return Stream.concat(Stream.of(from), outgoing.flatMap(arrow -> reachable(arrow.to())));
+  }
 
   @Test
   void everyModuleIsInALayer() {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks under power failures that the default settings provide guarantees for which other
- * libraries require tuning. The README lists these guarantees.
+ * libraries require tuning. docs/reference/guarantees.md lists these guarantees.
  */
 @FaultsTest
 class SafeByDefaultTest {
