@@ -16,12 +16,12 @@ enum ApplierState {
   RESTORING,
 
   /**
-   * A command has stopped at an unreadable file. A wrapper of the state machine may have applied
-   * its part, so the command must be repeated before any snapshot, even if a pause is due.
+   * A command has stopped at an unreadable file. Its client session may already have changed, so
+   * the command must be repeated before any snapshot, even if a pause is due.
    */
   REPEATING_COMMAND,
 
-  /** The restored snapshot is ahead of the core, which would reject another of that entry. */
+  /** The restored snapshot is ahead of the commit index, up to which the core accepts snapshots. */
   AHEAD_OF_COMMIT,
 
   /** The state machine has asked for a pause, and a spill is running. */
@@ -36,7 +36,7 @@ enum ApplierState {
   /** Nothing restricts the applier. */
   READY;
 
-  /** Returns whether the applier may start jobs, and try whatever else this state allows. */
+  /** Returns whether the applier may use the state machine, and start jobs. */
   boolean mayAdvance() {
     return this != FETCHING_SNAPSHOT && this != BACKING_OFF && this != RESTORING;
   }
