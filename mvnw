@@ -109,7 +109,7 @@ scriptDir="$(dirname "$0")"
 scriptName="$(basename "$0")"
 
 # Balsa: run Maven on the same JDK as ./balsa.
-JAVA_HOME=$("$scriptDir/bin/find-jdk.sh" 25) || exit 2
+JAVA_HOME=$("$scriptDir/launcher/find-jdk.sh" 25) || exit 2
 export JAVA_HOME
 # Balsa: the wrapper needs HOME, and ./balsa may run without it.
 [ -n "${HOME-}" ] || eval "HOME=~$(id -un)"
@@ -154,7 +154,7 @@ MAVEN_HOME="${MAVEN_USER_HOME}/wrapper/dists/${distributionUrlNameMain-}/$(hash_
 exec_maven() {
   unset MVNW_VERBOSE MVNW_USERNAME MVNW_PASSWORD MVNW_REPOURL || :
   # Balsa: condense the output of a build.
-  exec "$scriptDir/bin/run-maven.sh" "$MAVEN_HOME/bin/$MVN_CMD" "$@" || die "cannot exec $MAVEN_HOME/bin/$MVN_CMD"
+  exec "$scriptDir/.mvn/run-maven.sh" "$MAVEN_HOME/bin/$MVN_CMD" "$@" || die "cannot exec $MAVEN_HOME/bin/$MVN_CMD"
 }
 
 if [ -d "$MAVEN_HOME" ]; then

@@ -410,7 +410,7 @@
     </profile>
 
     <!--
-      The build behind ./balsa (bin/build.sh). It runs no checks and loads as few plug-ins as possible, because a new user
+      The build behind ./balsa (launcher/build.sh). It runs no checks and loads as few plug-ins as possible, because a new user
       waits for it. It has a separate output directory, so that no other build reuses its unchecked classes.
     -->
     <profile>

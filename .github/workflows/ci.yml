@@ -71,7 +71,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-          sparse-checkout: .ci
+          sparse-checkout: testing/acceptance
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -79,4 +79,4 @@ jobs:
       - uses: actions/download-artifact@v8
         with:
           name: classroom
-      - run: unzip -q balsa-*-classroom.zip && .ci/acceptance-classroom balsa-*-classroom
+      - run: unzip -q balsa-*-classroom.zip && testing/acceptance/classroom balsa-*-classroom

@@ -69,7 +69,7 @@ jobs:
         with:
           go-version-file: testing/conformance/go.mod
       - uses: mamba-org/setup-micromamba@v2
-      - run: .ci/acceptance 2>&1 | tee acceptance.log
+      - run: testing/acceptance/run 2>&1 | tee acceptance.log
       - name: Fail if a part was skipped
         run: tail -n 1 acceptance.log | grep ', 0 skipped$'
       - name: Upload the logs
@@ -80,5 +80,5 @@ jobs:
           path: |
             acceptance.log
             target/acceptance/*.log
-            target/etcd-suites/*/*/*.log
+            target/conformance/*/*/*.log
           retention-days: 14

@@ -101,7 +101,7 @@ jobs:
           if-no-files-found: error
           retention-days: 14
       - run: cp target/release/SHA256SUMS uploaded.sha256
-      - run: .ci/acceptance ${{ matrix.tests }} 2>&1 | tee acceptance.log
+      - run: testing/acceptance/run ${{ matrix.tests }} 2>&1 | tee acceptance.log
       - name: Fail if a part was skipped
         run: tail -n 1 acceptance.log | grep ', 0 skipped$'
       - name: Fail if the tests rebuilt different files

@@ -283,7 +283,7 @@ func (p *pki) recipes(t *testing.T, all cases) {
 	directory := os.Getenv("CONFORMANCE_RECIPES")
 	keys := must(filepath.Glob(filepath.Join(directory, "*", "leaf.key")))
 	if len(keys) == 0 {
-		t.Fatal("CONFORMANCE_RECIPES has no certificates. Run this suite with .ci/etcd-suites.")
+		t.Fatal("CONFORMANCE_RECIPES has no certificates. Run this suite with testing/conformance/run.")
 	}
 	for _, file := range keys {
 		recipe := filepath.Dir(file)

@@ -26,7 +26,7 @@ import (
 
 const accepted, rejected = "accepted", "rejected"
 
-// A run collects the verdicts of one server. .ci/suites/certificates.sh defines the host names.
+// A run collects the verdicts of one server. testing/conformance/suites/certificates.sh defines the host names.
 type run struct {
 	*testing.T
 	*pki

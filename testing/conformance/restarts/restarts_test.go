@@ -16,7 +16,7 @@ import (
 	"balsa/conformance/member"
 )
 
-// run prints the result of a subtest for .ci/etcd-suites.
+// run prints the result of a subtest for testing/conformance/run.
 func run(t *testing.T, name string, c cluster, test func(*testing.T, cluster)) {
 	t.Run(name, func(t *testing.T) {
 		c.awaitHealthy()

@@ -1,4 +1,4 @@
-// Package scale holds the clients of .ci/suites/kubernetes-scale.sh, which starts the servers and runs these tests in order.
+// Package scale holds the clients of testing/conformance/suites/kubernetes-scale.sh, which starts the servers and runs these tests in order.
 package scale
 
 import (

@@ -80,6 +80,15 @@ class MainTest {
 
   @LintTest
   @Test
+  void scriptListsEveryBenchmark() {
+    String names = String.join(" ", Benchmark.commandLine(new Main()).getSubcommands().keySet());
+    assertThat(Sources.root().resolve("bin/bench"))
+        .content()
+        .contains("# Benchmarks: " + names + " curator\n");
+  }
+
+  @LintTest
+  @Test
   void documentedCommandsParse() throws IOException {
     List<String> commands = new ArrayList<>();
     try (Stream<Path> files = Files.walk(Sources.root().resolve("docs"))) {

@@ -30,7 +30,7 @@ public final class SmallestServer {
     Launch launch =
         Launch.java(
             Main.class,
-            "@" + Sources.root().resolve("bin/server.options"),
+            "@" + Sources.root().resolve("launcher/server.options"),
             "-XX:TieredStopAtLevel=4",
             "-Xmx" + System.getProperty("balsa.faults.heap", "128m"),
             "-Dbalsa.testLevel=" + TestConfiguration.CURRENT.upgraded());

@@ -30,7 +30,7 @@ class HostileRunTest {
   private static final long ETCD_RESIDENT_BYTES_MAX = 4L << 30;
 
   private final List<String> program =
-      Launch.java(Main.class, "@" + Sources.root().resolve("bin/server.options"), "-Xmx128m")
+      Launch.java(Main.class, "@" + Sources.root().resolve("launcher/server.options"), "-Xmx128m")
           .with("etcd");
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

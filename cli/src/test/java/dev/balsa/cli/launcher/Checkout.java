@@ -51,9 +51,17 @@ final class Checkout {
     this.jdk = jdk;
   }
 
-  /** Adds the jar and a bundled Java runtime, as in a release. */
-  void becomeRelease() throws IOException {
+  /** Adds the jar and moves the launcher's files to {@code bin}, as in the classroom ZIP. */
+  void becomeReleaseWithoutRuntime() throws IOException {
     write(root.resolve("lib/balsa.jar"), "");
+    for (String script : List.of("find-jdk.sh", "find-utf8.sh")) {
+      Files.move(root.resolve("launcher").resolve(script), root.resolve("bin").resolve(script));
+    }
+  }
+
+  /** Also adds a bundled Java runtime, as in the other forms of a release. */
+  void becomeRelease() throws IOException {
+    becomeReleaseWithoutRuntime();
     executable(write(root.resolve("runtime/bin/java"), JAVA));
   }
 
@@ -69,11 +77,11 @@ final class Checkout {
             "balsa",
             "bin/bench",
             "bin/campaign",
-            "bin/find-jdk.sh",
-            "bin/find-utf8.sh",
-            "bin/build.sh",
-            "bin/run-maven.sh",
-            "bin/test-summary.sh")) {
+            "launcher/find-jdk.sh",
+            "launcher/find-utf8.sh",
+            "launcher/build.sh",
+            ".mvn/run-maven.sh",
+            ".mvn/test-summary.sh")) {
       executable(write(root.resolve(file), Files.readString(Sources.root().resolve(file))));
     }
     for (String file :

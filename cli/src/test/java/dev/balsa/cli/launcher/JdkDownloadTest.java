@@ -26,7 +26,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs {@code bin/find-jdk.sh} and {@code bin/install-jdk.sh} against a server on loopback. */
+/**
+ * Runs {@code launcher/find-jdk.sh} and {@code launcher/install-jdk.sh} against a server on
+ * loopback.
+ */
 @SystemTest
 final class JdkDownloadTest {
   private static final String NAME = "temurin-" + VERSION;

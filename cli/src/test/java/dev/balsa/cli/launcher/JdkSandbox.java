@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * the JDKs of the real machine never qualify.
  */
 final class JdkSandbox implements AutoCloseable {
-  static final Path SCRIPTS = Sources.root().resolve("bin");
+  static final Path SCRIPTS = Sources.root().resolve("launcher");
   static final String VERSION = "99.0.1+2";
 
   /** The command that the launcher runs, including the capture of standard output. */

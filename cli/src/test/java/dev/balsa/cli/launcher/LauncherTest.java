@@ -86,7 +86,8 @@ class LauncherTest {
 
   @Test
   void releaseWithoutRuntimeUsesTheJdkAndBuildsNothing() throws Exception {
-    Path jar = Checkout.write(checkout.root.resolve("lib/balsa.jar"), "").toRealPath();
+    checkout.becomeReleaseWithoutRuntime();
+    Path jar = checkout.root.resolve("lib/balsa.jar").toRealPath();
     assertThat(checkout.run(directory, "a checkout with ü/balsa", "doctor"))
         .contains("<" + jar + ">");
     assertThat(checkout.mavenCalls()).isEmpty();
@@ -152,6 +153,7 @@ class LauncherTest {
   @Test
   void buildsPageOnDemandAndOnlyAfterChanges() throws Exception {
     String balsa = checkout.root.resolve("balsa").toString();
+    assertThat(built(checkout)).isTrue();
     checkout.run(directory, balsa, "page", "--help");
     assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD);
     String page = checkout.root.toRealPath().resolve("target/launcher/page/index.html").toString();
@@ -178,6 +180,39 @@ class LauncherTest {
     assertThat(built(checkout)).isFalse();
     checkout.run(directory, bench, "store");
     assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD, BENCH_BUILD, BENCH_BUILD);
+  }
+
+  @Test
+  void helpOptionUsesTheProgramOnlyIfItIsUpToDate() throws Exception {
+    Path root = checkout.root;
+    assertThat(checkout.run(root, "./balsa", "lab", "--help").getLast()).contains("./balsa help");
+    assertThat(checkout.mavenCalls()).isEmpty();
+
+    assertThat(checkout.run(root, "./balsa", "help")).endsWith("<help>");
+    assertThat(checkout.run(root, "./balsa", "etcd", "-h")).endsWith("<etcd>", "<-h>");
+    assertThat(root.resolve("target/launcher/server")).doesNotExist();
+
+    Files.writeString(root.resolve("cli/src/main/java/A.java"), "class B {}");
+    assertThat(checkout.run(root, "./balsa", "--help").getLast()).contains("./balsa help");
+    assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD);
+  }
+
+  @Test
+  void helpOptionAfterTheEndOfOptionsIsAnOrdinaryArgument() throws Exception {
+    assertThat(checkout.run(checkout.root, "./balsa", "get", "--", "--help"))
+        .endsWith("<get>", "<-->", "<--help>");
+  }
+
+  @Test
+  void benchmarksAreBuiltForTheHelpCommandButNotForTheOption() throws Exception {
+    Path root = checkout.root;
+    assertThat(checkout.run(root, "bin/bench", "far", "--help")).doesNotContain("<far>");
+    assertThat(checkout.mavenCalls()).isEmpty();
+
+    assertThat(checkout.run(root, "bin/bench", "help", "far")).endsWith("<far>", "<--help>");
+    assertThat(checkout.run(root, "bin/bench", "far", "--help")).endsWith("<far>", "<--help>");
+    checkout.run(root, "bin/bench", "curator", "--help");
+    assertThat(checkout.mavenCalls()).containsExactly(BENCH_BUILD);
   }
 
   @Test

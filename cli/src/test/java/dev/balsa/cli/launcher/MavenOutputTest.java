@@ -92,6 +92,6 @@ class MavenOutputTest {
 
   private List<String> maven(String goal) throws IOException, InterruptedException {
     checkout.with("PATH", "/usr/bin:/bin");
-    return checkout.run(checkout.root, "sh", "bin/run-maven.sh", "./mvn", goal);
+    return checkout.run(checkout.root, "sh", ".mvn/run-maven.sh", "./mvn", goal);
   }
 }

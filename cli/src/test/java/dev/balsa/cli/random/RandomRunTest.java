@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the {@link RandomWorkload} on an {@link AgedCluster} under faults. Filling the store takes
- * too long for the system tier, so only {@code .ci/acceptance} and the campaign run it.
+ * too long for the system tier, so only {@code testing/acceptance/run} and the campaign run it.
  * docs/internals/faults.md describes the system properties.
  */
 @SystemTest

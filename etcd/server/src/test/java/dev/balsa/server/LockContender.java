@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Embeds a member and opens its etcd port, for .ci/suites/shared-lock.sh. Arguments: MEMBER [ROUNDS
- * COMMAND ...].
+ * Embeds a member and opens its etcd port, for testing/conformance/suites/shared-lock.sh.
+ * Arguments: MEMBER [ROUNDS COMMAND ...].
  */
 final class LockContender {
   private LockContender() {}

@@ -170,9 +170,9 @@ final class DocTest {
 
   /** Returns the pages. Users leave lab reports in the root, so its pages are listed by name. */
   private static List<Path> pages() throws IOException {
-    List<Path> pages = files(List.of("docs", "examples", "packaging"), ".md");
+    List<Path> pages = files(List.of("docs", "examples", "launcher", "packaging"), ".md");
     assertThat(pages).hasSizeGreaterThan(20);
-    Stream.of("README", "ARCHITECTURE", "CHANGELOG", "CONTRIBUTING", "SECURITY")
+    Stream.of("README", "ARCHITECTURE", "CHANGELOG", "CONTRIBUTING", "SECURITY", "testing/README")
         .forEach(name -> pages.add(ROOT.resolve(name + ".md")));
     return pages;
   }

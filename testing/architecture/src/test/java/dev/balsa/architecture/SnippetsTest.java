@@ -35,7 +35,9 @@ final class SnippetsTest {
       List.of(
           "java.nio.file", "java.time", "java.util", "java.util.concurrent", "java.util.function");
 
-  /** Blocks with a title are files of a project, which {@code .ci/acceptance spring} builds. */
+  /**
+   * Blocks with a title are files of a project, which {@code testing/acceptance/run spring} builds.
+   */
   private static final Pattern JAVA_BLOCK = Pattern.compile("(?ms)^ *```java *\n(.*?)^ *```");
 
   private static final List<String> GUIDE_PACKAGES =

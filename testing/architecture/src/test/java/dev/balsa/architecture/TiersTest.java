@@ -66,7 +66,7 @@ final class TiersTest {
   void theTestsThatScriptsNameExist() throws IOException {
     String script =
         Files.readString(Sources.root().resolve("bin/campaign"))
-            + Files.readString(Sources.root().resolve(".ci/acceptance"));
+            + Files.readString(Sources.root().resolve("testing/acceptance/run"));
     Pattern name = Pattern.compile("(?<![*\\w])[A-Z]\\w+Test(#\\w+)?");
     Set<String> missing = new TreeSet<>();
     name.matcher(script).results().forEach(match -> missing.add(match.group()));
