@@ -30,6 +30,11 @@
       <property name="max" value="70" />
     </module>
     <module name="MissingJavadocPackage" />
+    <!-- An import for a comment suggests a dependency, or even a cycle, that the code does not have. -->
+    <module name="UnusedImports">
+      <property name="processJavadoc" value="false" />
+      <message key="import.unused" value="No code uses {0}. In Javadoc, qualify the name, or use @code if its package depends on this one." />
+    </module>
     <!-- In a browser there are no threads, and TeaVM throws other exceptions and prints other floating-point text. -->
     <module name="IllegalToken">
       <property name="id" value="portable" />

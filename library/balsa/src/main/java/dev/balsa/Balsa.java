@@ -2,8 +2,6 @@ package dev.balsa;
 
 import dev.balsa.codec.Codec;
 import dev.balsa.codec.TypeToken;
-import dev.balsa.exception.BalsaStartException;
-import dev.balsa.exception.RequestFailedException;
 import dev.balsa.recipes.DistributedBarrier;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedDeque;
@@ -45,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Objects with the same kind and name refer to the same data on all members and clients. Reads
  * are linearizable, and each write is applied at most once. A request that fails throws a {@link
- * RequestFailedException}, whose subclass indicates whether it may have taken effect.
+ * dev.balsa.exception.RequestFailedException}, whose subclass indicates whether it may have taken
+ * effect.
  *
  * <p>Thread-safe. An application normally creates one instance and closes it on shutdown.
  *
@@ -248,7 +247,7 @@ public interface Balsa extends AutoCloseable {
    * @param permits the initial number of permits, at least 0; ignored if the semaphore exists. To
    *     change the number, call {@link DistributedSemaphore#resize}
    * @return the semaphore
-   * @throws RequestFailedException if the cluster does not respond
+   * @throws dev.balsa.exception.RequestFailedException if the cluster does not respond
    */
   DistributedSemaphore semaphore(String name, int permits);
 
@@ -453,8 +452,8 @@ public interface Balsa extends AutoCloseable {
   /**
    * Returns a future that completes when this instance has stopped. It completes normally after
    * {@link #close}. It fails with the cause if a member cannot continue, for example with a {@link
-   * BalsaStartException} if it is fenced or too old for the cluster, and if the cluster rejects a
-   * {@linkplain ClientBuilder#lazy lazy} client. Dependent actions may block.
+   * dev.balsa.exception.BalsaStartException} if it is fenced or too old for the cluster, and if the
+   * cluster rejects a {@linkplain ClientBuilder#lazy lazy} client. Dependent actions may block.
    *
    * @return a new future; completing or canceling it has no effect on this instance
    */

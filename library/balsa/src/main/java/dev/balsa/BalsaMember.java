@@ -1,8 +1,5 @@
 package dev.balsa;
 
-import dev.balsa.exception.RejectedException;
-import dev.balsa.exception.UnknownOutcomeException;
-import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.telemetry.Metric;
 import java.io.IOException;
@@ -74,10 +71,10 @@ public interface BalsaMember extends Balsa {
    * @param id the member's ID, 1 to 2,147,483,647
    * @param address the member's {@code host:port}
    * @throws IllegalArgumentException if the ID or the address is invalid
-   * @throws RejectedException if the member is already a voter, there is no leader, or the change
-   *     would endanger the quorum
-   * @throws UnknownOutcomeException if the change is not complete within a minute, or the thread is
-   *     interrupted
+   * @throws dev.balsa.exception.RejectedException if the member is already a voter, there is no
+   *     leader, or the change would endanger the quorum
+   * @throws dev.balsa.exception.UnknownOutcomeException if the change is not complete within a
+   *     minute, or the thread is interrupted
    */
   void addVoter(long id, String address);
 
@@ -88,10 +85,10 @@ public interface BalsaMember extends Balsa {
    * @param id the member's ID, 1 to 2,147,483,647
    * @param address the member's {@code host:port}
    * @throws IllegalArgumentException if the ID or the address is invalid
-   * @throws RejectedException if the member is already a learner, there is no leader, or the change
-   *     would endanger the quorum
-   * @throws UnknownOutcomeException if the change is not complete within a minute, or the thread is
-   *     interrupted
+   * @throws dev.balsa.exception.RejectedException if the member is already a learner, there is no
+   *     leader, or the change would endanger the quorum
+   * @throws dev.balsa.exception.UnknownOutcomeException if the change is not complete within a
+   *     minute, or the thread is interrupted
    */
   void addLearner(long id, String address);
 
@@ -101,10 +98,10 @@ public interface BalsaMember extends Balsa {
    *
    * @param id the member's ID
    * @throws IllegalArgumentException if the ID is invalid
-   * @throws RejectedException if there is no such member, there is no leader, or the change would
-   *     endanger the quorum
-   * @throws UnknownOutcomeException if the change is not complete within a minute, or the thread is
-   *     interrupted
+   * @throws dev.balsa.exception.RejectedException if there is no such member, there is no leader,
+   *     or the change would endanger the quorum
+   * @throws dev.balsa.exception.UnknownOutcomeException if the change is not complete within a
+   *     minute, or the thread is interrupted
    */
   void removeMember(long id);
 
@@ -113,9 +110,10 @@ public interface BalsaMember extends Balsa {
    *
    * @param id the ID of the new leader
    * @throws IllegalArgumentException if the ID is invalid
-   * @throws RejectedException if that member is not an eligible voter, there is no leader, or
-   *     another member is elected
-   * @throws UnknownOutcomeException if no new leader is seen in time, or the thread is interrupted
+   * @throws dev.balsa.exception.RejectedException if that member is not an eligible voter, there is
+   *     no leader, or another member is elected
+   * @throws dev.balsa.exception.UnknownOutcomeException if no new leader is seen in time, or the
+   *     thread is interrupted
    */
   void transferLeadership(long id);
 
@@ -128,10 +126,10 @@ public interface BalsaMember extends Balsa {
    * a version that does not support the level can only restore an earlier backup.
    *
    * @return the cluster level
-   * @throws RejectedException if there is no leader, or a member is not connected or supports no
-   *     higher level; the message names those members
-   * @throws UnknownOutcomeException if the leader fails or does not respond in time, or the thread
-   *     is interrupted; it is safe to call this method again
+   * @throws dev.balsa.exception.RejectedException if there is no leader, or a member is not
+   *     connected or supports no higher level; the message names those members
+   * @throws dev.balsa.exception.UnknownOutcomeException if the leader fails or does not respond in
+   *     time, or the thread is interrupted; it is safe to call this method again
    */
   int upgrade();
 
@@ -145,7 +143,7 @@ public interface BalsaMember extends Balsa {
    *
    * @param destination a directory that is empty or does not exist
    * @throws IllegalArgumentException if the directory is not empty
-   * @throws RejectedException if this member is closed or cannot reach a quorum
+   * @throws dev.balsa.exception.RejectedException if this member is closed or cannot reach a quorum
    * @throws IOException if a disk fails or the member's data is corrupt; no partial backup remains
    * @throws UnsupportedOperationException if this is a simulated member of the test kit
    */
@@ -172,7 +170,7 @@ public interface BalsaMember extends Balsa {
   /**
    * Registers a callback that runs each time {@link #isLeader} becomes true, and soon after this
    * call if it is true already. It concerns the leader of the Raft cluster. To choose a process for
-   * a job, use {@link LeaderElection#onLeader}, which also works on clients.
+   * a job, use {@link dev.balsa.recipes.LeaderElection#onLeader}, which also works on clients.
    *
    * <p>All leadership callbacks run in order, one at a time. A term that ends before its callbacks
    * begin is skipped. A slow callback delays later callbacks but not the member. Exceptions are
@@ -193,7 +191,7 @@ public interface BalsaMember extends Balsa {
    * @param callback receives the term that has ended
    * @return the subscription, which removes the callback
    * @see #onRaftLeader
-   * @see LeaderElection#onFollower
+   * @see dev.balsa.recipes.LeaderElection#onFollower
    */
   Subscription onRaftFollower(LongConsumer callback);
 }

@@ -1,6 +1,5 @@
 package dev.balsa;
 
-import dev.balsa.exception.BalsaStartException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -146,8 +145,9 @@ public interface ClientBuilder {
    * <p>A lazy client connects and logs in in the background, for as long as that takes. Until then,
    * it behaves as in any outage: requests fail after the request timeout, and locks, elections and
    * listeners wait. If the cluster turns out to reject the client, as it does a wrong password, the
-   * client stops: {@link Balsa#terminated} fails with the {@link BalsaStartException} that {@code
-   * connect} would have thrown, and requests are rejected as closed.
+   * client stops: {@link Balsa#terminated} fails with the {@link
+   * dev.balsa.exception.BalsaStartException} that {@code connect} would have thrown, and requests
+   * are rejected as closed.
    *
    * @param lazy whether to connect in the background
    * @return this builder
@@ -159,9 +159,10 @@ public interface ClientBuilder {
    * Connects to the cluster and logs in. Each call creates an independent client.
    *
    * @return the client, which the caller must close
-   * @throws BalsaStartException if no endpoint responds within the request timeout, a TLS file is
-   *     invalid, the login fails, or {@link #requireExactlyOnce} is not satisfied. A {@linkplain
-   *     #lazy lazy} client throws it only for its own TLS settings and libraries
+   * @throws dev.balsa.exception.BalsaStartException if no endpoint responds within the request
+   *     timeout, a TLS file is invalid, the login fails, or {@link #requireExactlyOnce} is not
+   *     satisfied. A {@linkplain #lazy lazy} client throws it only for its own TLS settings and
+   *     libraries
    */
   Balsa connect();
 }

@@ -1,9 +1,5 @@
 package dev.balsa;
 
-import dev.balsa.exception.CodecException;
-import dev.balsa.exception.MachineException;
-import dev.balsa.exception.RejectedException;
-import dev.balsa.exception.UnknownOutcomeException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +24,14 @@ public interface DistributedMachine<C, R extends @Nullable Object> {
    *
    * @param command the command
    * @return the result of {@link Machine#apply}, which may be null
-   * @throws RejectedException if the command was not applied. The reason is {@code UNSUPPORTED} if
-   *     a member lacks the state machine or runs a version that could not decode the command
-   * @throws UnknownOutcomeException if the command may or may not have been applied
-   * @throws MachineException if {@link Machine#apply} threw an exception
-   * @throws CodecException if the command cannot be encoded, in which case it is not applied, or if
-   *     it was applied and its result cannot be encoded or decoded
+   * @throws dev.balsa.exception.RejectedException if the command was not applied. The reason is
+   *     {@code UNSUPPORTED} if a member lacks the state machine or runs a version that could not
+   *     decode the command
+   * @throws dev.balsa.exception.UnknownOutcomeException if the command may or may not have been
+   *     applied
+   * @throws dev.balsa.exception.MachineException if {@link Machine#apply} threw an exception
+   * @throws dev.balsa.exception.CodecException if the command cannot be encoded, in which case it
+   *     is not applied, or if it was applied and its result cannot be encoded or decoded
    * @throws IllegalStateException if called in a transaction or by a state machine
    */
   R apply(C command);

@@ -1,6 +1,5 @@
 package dev.balsa;
 
-import dev.balsa.exception.RequestFailedException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +32,8 @@ public interface LocalMachine<M, C, R extends @Nullable Object> extends Distribu
    * @param <T> the type of the result
    * @param query computes the result from the state machine
    * @return the result of the query, which may be null
-   * @throws RequestFailedException if the member cannot confirm that its state is current
+   * @throws dev.balsa.exception.RequestFailedException if the member cannot confirm that its state
+   *     is current
    * @throws IllegalStateException if the query makes a blocking Balsa call or a write
    */
   <T extends @Nullable Object> T read(Function<? super M, T> query);

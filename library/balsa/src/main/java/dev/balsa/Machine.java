@@ -1,8 +1,5 @@
 package dev.balsa;
 
-import dev.balsa.codec.Codec;
-import dev.balsa.exception.CodecException;
-import dev.balsa.exception.MachineException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * no locking. That thread must not block; a blocking Balsa call or a write on it throws {@link
  * IllegalStateException}.
  *
- * <p>Commands, results and snapshots are encoded as by {@link Codec#json(Class)}, except that the
- * type {@code byte[]} is stored as it is. A command may be nested 250 levels deep.
+ * <p>Commands, results and snapshots are encoded as by {@link dev.balsa.codec.Codec#json(Class)},
+ * except that the type {@code byte[]} is stored as it is. A command may be nested 250 levels deep.
  *
  * <p>Applications may implement this interface.
  *
@@ -51,14 +48,14 @@ public interface Machine<C, R extends @Nullable Object, S> {
   /**
    * Applies a command.
    *
-   * <p>If this method throws, only the caller fails, with a {@link MachineException}. Changes made
-   * before the exception are not rolled back, so validate a command before changing the state. A
-   * {@link VirtualMachineError} or {@link LinkageError} stops the member instead, because the other
-   * members may not encounter it.
+   * <p>If this method throws, only the caller fails, with a {@link
+   * dev.balsa.exception.MachineException}. Changes made before the exception are not rolled back,
+   * so validate a command before changing the state. A {@link VirtualMachineError} or {@link
+   * LinkageError} stops the member instead, because the other members may not encounter it.
    *
    * @param command the command, never null
    * @return the result, which may be null. If it cannot be encoded, the command still takes effect,
-   *     and its caller gets a {@link CodecException}
+   *     and its caller gets a {@link dev.balsa.exception.CodecException}
    */
   R apply(C command);
 
@@ -98,7 +95,8 @@ public interface Machine<C, R extends @Nullable Object, S> {
    * because other members may replay their logs instead.
    *
    * @param version the {@link #stateVersion} of the snapshot, which is lower than the current one
-   * @param saved the encoded state; decode it with {@link Codec#json(Class)} for the earlier type
+   * @param saved the encoded state; decode it with {@link dev.balsa.codec.Codec#json(Class)} for
+   *     the earlier type
    * @return the state in the current form
    * @throws UnsupportedOperationException if the version is not supported, which is the default
    */

@@ -1,6 +1,5 @@
 package dev.balsa;
 
-import dev.balsa.exception.BalsaStartException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -264,8 +263,8 @@ public interface MemberBuilder {
    * running. Otherwise, a majority that has lost its data would form an empty cluster.
    *
    * <p>An empty or outdated directory is only detected when the member reaches a peer. {@link
-   * Balsa#terminated} then fails with {@link BalsaStartException.Kind#FENCED}, and the member
-   * rejoins on its next start.
+   * Balsa#terminated} then fails with {@link dev.balsa.exception.BalsaStartException.Kind#FENCED},
+   * and the member rejoins on its next start.
    *
    * @return this builder
    */
@@ -304,7 +303,8 @@ public interface MemberBuilder {
    * @throws IllegalStateException if a required option is missing, options contradict each other,
    *     or the store's memory settings exceed the heap
    * @throws IllegalArgumentException if the volume is too small for the quota of a new member
-   * @throws BalsaStartException if the directory, the address or the certificates cannot be used
+   * @throws dev.balsa.exception.BalsaStartException if the directory, the address or the
+   *     certificates cannot be used
    */
   BalsaMember start();
 }

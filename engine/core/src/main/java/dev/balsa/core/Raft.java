@@ -100,12 +100,11 @@ public final class Raft implements ConsensusCore {
       }
       case Event.LogRead read -> role.logRead(read);
       case Event.DiskFull full -> state.diskFilled(full.spareBytes());
-      case Event.DiskHasRoom room -> state.diskHasSpace();
+      case Event.DiskHasRoom ignored -> state.diskHasSpace();
       case Event.Stalled stalled -> state.setStalled(stalled.isStalled());
-      case Event.SnapshotTaken snapshotTaken ->
+      case Event.SnapshotTaken taken ->
           state.snapshotTaken(
-              snapshotTaken.meta(),
-              Math.min(snapshotTaken.discardIndex(), role.neededIndex(snapshotTaken)));
+              taken.meta(), Math.min(taken.discardIndex(), role.neededIndex(taken)));
       case Event.SnapshotReceived received -> {
         if (received.meta().term() > state.term()) {
           // An entry from a term proves that the term has started.

@@ -19,11 +19,8 @@ public final class Trace {
   /** Formats an event as one line. */
   public static String line(Event event) {
     return switch (event) {
-      case Event.SnapshotTaken snapshotTaken ->
-          "snapshot-taken "
-              + meta(snapshotTaken.meta())
-              + " discard="
-              + snapshotTaken.discardIndex();
+      case Event.SnapshotTaken taken ->
+          "snapshot-taken " + meta(taken.meta()) + " discard=" + taken.discardIndex();
       case Event.SnapshotReceived received -> "snapshot-received " + meta(received.meta());
       case Event.SnapshotSent sent ->
           "snapshot-sent to="
@@ -51,7 +48,7 @@ public final class Trace {
       case Event.Persisted persisted -> "persisted " + persisted.sequence();
       case Event.DiskFull full -> "disk-full spare=" + full.spareBytes();
       case Event.Disconnected lost -> "disconnected " + lost.member();
-      case Event.DiskHasRoom room -> "disk-has-room";
+      case Event.DiskHasRoom ignored -> "disk-has-room";
       case Event.Stalled stalled -> "stalled=" + stalled.isStalled();
       case Event.LogRead read ->
           "log-read for=" + read.to() + " from=" + read.fromIndex() + entries(read.entries());

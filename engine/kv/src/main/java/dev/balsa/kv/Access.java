@@ -90,12 +90,12 @@ public record Access(StoreView view, Caller caller) {
         checkWrite(take.markerPrefix(), KeyRange.prefixEnd(take.markerPrefix()), true);
         leases.add(take.lease());
       }
-      case LeaseGrantRequest grant -> {}
+      case LeaseGrantRequest ignored -> {}
       case LeaseRevokeRequest revoke -> leases.add(revoke.id());
       case LeaseRenewRequest renew -> leases.addAll(renew.ids());
       case AlarmRequest alarm when alarm.action() == AlarmRequest.Action.GET -> {}
-      case AuthRequest.Authenticate login -> throw new KvException(KvError.PERMISSION_DENIED);
-      case AuthRequest.TokenRenew renew -> throw new KvException(KvError.PERMISSION_DENIED);
+      case AuthRequest.Authenticate ignored -> throw new KvException(KvError.PERMISSION_DENIED);
+      case AuthRequest.TokenRenew ignored -> throw new KvException(KvError.PERMISSION_DENIED);
       default -> checkRoot();
     }
   }
@@ -142,8 +142,8 @@ public record Access(StoreView view, Caller caller) {
   private User user(KvError ifUnknown) {
     String name =
         switch (caller) {
-          case Caller.Trusted trusted -> AuthState.ROOT;
-          case Caller.Anonymous anonymous -> throw new KvException(KvError.USER_EMPTY);
+          case Caller.Trusted ignored -> AuthState.ROOT;
+          case Caller.Anonymous ignored -> throw new KvException(KvError.USER_EMPTY);
           case Caller.Bearer bearer ->
               AuthState.found(view.auth().token(bearer.tokenHash()), KvError.INVALID_AUTH_TOKEN)
                   .user();

@@ -4,7 +4,6 @@ import dev.balsa.core.ByteReader;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.ClusterLevel;
-import dev.balsa.core.MalformedBytesException;
 import dev.balsa.kv.codec.AuthCodec;
 import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.codec.Origin;
@@ -115,7 +114,8 @@ public final class Commands {
   /**
    * Decodes a command. The result shares the given bytes.
    *
-   * @throws MalformedBytesException if the bytes are not a valid command of a supported level
+   * @throws dev.balsa.core.MalformedBytesException if the bytes are not a valid command of a
+   *     supported level
    */
   public static Command decode(Bytes encoded) {
     ByteReader in = new ByteReader("a command", encoded);
@@ -157,7 +157,8 @@ public final class Commands {
   /**
    * Decodes the result of {@link #encodeRequest}. The request shares the given bytes.
    *
-   * @throws MalformedBytesException if the bytes are not a valid request of a supported level
+   * @throws dev.balsa.core.MalformedBytesException if the bytes are not a valid request of a
+   *     supported level
    */
   public static Request decodeRequest(Bytes encoded) {
     ByteReader in = start("a request", encoded);
@@ -169,15 +170,15 @@ public final class Commands {
   /** Returns the class of the command for a request. */
   public static CommandClass classify(Request request) {
     return switch (request) {
-      case TickRequest tick -> CommandClass.PERIODIC;
-      case LeaseRenewRequest renewal -> CommandClass.PERIODIC;
-      case AuthRequest.TokenRenew renewal -> CommandClass.PERIODIC;
-      case AuthRequest.Authenticate login -> CommandClass.CONTROL;
-      case QuotaRequest quota -> CommandClass.CONTROL;
+      case TickRequest ignored -> CommandClass.PERIODIC;
+      case LeaseRenewRequest ignored -> CommandClass.PERIODIC;
+      case AuthRequest.TokenRenew ignored -> CommandClass.PERIODIC;
+      case AuthRequest.Authenticate ignored -> CommandClass.CONTROL;
+      case QuotaRequest ignored -> CommandClass.CONTROL;
       case AlarmRequest alarm when alarm.action() == AlarmRequest.Action.DEACTIVATE ->
           CommandClass.CLEANUP;
-      case LeaseRevokeRequest revocation -> CommandClass.CLEANUP;
-      case CompactionRequest compaction -> CommandClass.CLEANUP;
+      case LeaseRevokeRequest ignored -> CommandClass.CLEANUP;
+      case CompactionRequest ignored -> CommandClass.CLEANUP;
       case RequestOp op when !hasPut(op) -> CommandClass.CLEANUP;
       default -> CommandClass.ORDINARY;
     };
@@ -210,7 +211,8 @@ public final class Commands {
   /**
    * Decodes a response. The result shares the given bytes.
    *
-   * @throws MalformedBytesException if the bytes are not a valid response of a supported level
+   * @throws dev.balsa.core.MalformedBytesException if the bytes are not a valid response of a
+   *     supported level
    */
   public static Response decodeResponse(Bytes encoded) {
     ByteReader in = start("a response", encoded);

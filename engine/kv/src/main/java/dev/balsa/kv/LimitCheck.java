@@ -35,7 +35,7 @@ record LimitCheck(StoreLimits limits) {
             ? KvError.TOO_MANY_OPS
             : error;
       }
-      case ControlRequest control -> null;
+      case ControlRequest ignored -> null;
     };
   }
 

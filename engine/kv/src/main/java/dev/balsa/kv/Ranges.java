@@ -3,7 +3,6 @@ package dev.balsa.kv;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.keys.LookaheadIterator;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RangeRequest.SortOrder;
 import dev.balsa.kv.requests.RangeRequest.SortTarget;
@@ -25,7 +24,7 @@ final class Ranges {
    * Evaluates the request, ignoring its revision.
    *
    * @param revision the revision of the response
-   * @throws KvException if the budget is exceeded
+   * @throws dev.balsa.kv.requests.KvException if the budget is exceeded
    */
   static RangeResponse evaluate(
       RevisionView view, long revision, RangeRequest request, RequestBudget budget) {

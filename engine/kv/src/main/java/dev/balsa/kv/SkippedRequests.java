@@ -24,7 +24,7 @@ public final class SkippedRequests {
   /** Records a request that was not applied. */
   public void add(Request request) {
     switch (request) {
-      case RangeRequest read -> {}
+      case RangeRequest ignored -> {}
       case TxnRequest txn -> {
         txn.success().forEach(this::add);
         txn.failure().forEach(this::add);

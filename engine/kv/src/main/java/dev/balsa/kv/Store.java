@@ -8,7 +8,6 @@ import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KvError;
-import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
@@ -335,7 +334,7 @@ public final class Store implements StateMachine {
   /**
    * Reads a range from the current view.
    *
-   * @throws KvException as specified by {@link StoreView#range}
+   * @throws dev.balsa.kv.requests.KvException as specified by {@link StoreView#range}
    */
   public RangeResponse range(RangeRequest request) {
     return view.range(request);

@@ -1,7 +1,6 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Check;
-import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.kv.requests.Request;
@@ -23,11 +22,13 @@ import org.jspecify.annotations.Nullable;
  *     longest list, and all levels together have at most 128 times as many. 1 to 1,000,000; the
  *     default is 128
  * @param storeBytesMax the quota: a write that would make the store larger than this many bytes
- *     (see {@link KeyValue#heapBytes}) is rejected. The cluster uses the smallest quota of its
- *     members; see {@link StoreView#quotaBytes()}. 0 to 2^50; the default is 8 GiB
+ *     (see {@link dev.balsa.kv.requests.KeyValue#heapBytes}) is rejected. The cluster uses the
+ *     smallest quota of its members; see {@link StoreView#quotaBytes()}. 0 to 2^50; the default is
+ *     8 GiB
  * @param responseBytesMax the maximum size of a response that every member encodes, as measured by
- *     {@link KeyValue#sizeBytes}. A command that exceeds it is rejected entirely, unless it has a
- *     {@linkplain Store#waiters waiter}. 0 to 16 MiB; the default is 4 MiB
+ *     {@link dev.balsa.kv.requests.KeyValue#sizeBytes}. A command that exceeds it is rejected
+ *     entirely, unless it has a {@linkplain Store#waiters waiter}. 0 to 16 MiB; the default is 4
+ *     MiB
  * @param visitedKeysMax the maximum work of one request, as the number of keys that it could scan
  *     instead; {@link RequestBudget} has the prices. 1 to 2^31; the default is 15,000,000. A
  *     command is also limited to {@link RequestBudget#COMMAND_VISITS_MAX}

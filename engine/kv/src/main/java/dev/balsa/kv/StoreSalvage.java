@@ -14,7 +14,6 @@ import dev.balsa.kv.table.TableName.Kind;
 import dev.balsa.kv.table.TableSet;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.kv.tree.Tree;
-import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.StateFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -47,8 +46,8 @@ public final class StoreSalvage {
   }
 
   /**
-   * Returns the store. A command that needs an unreadable part throws {@link CorruptFileException}
-   * and changes nothing. The store must not be frozen.
+   * Returns the store. A command that needs an unreadable part throws {@link
+   * dev.balsa.log.files.CorruptFileException} and changes nothing. The store must not be frozen.
    */
   public Store store() {
     return store;
@@ -173,7 +172,8 @@ public final class StoreSalvage {
     boolean hasLostKeys = false;
     for (Kind kind : Kind.values()) {
       for (Table table : view.tables().of(kind)) {
-        hasLostKeys |= !table.rebuildIndexIfDamaged() && (kind == Kind.KEYS || kind == Kind.LEASED);
+        boolean isComplete = table.rebuildIndexIfDamaged();
+        hasLostKeys |= !isComplete && (kind == Kind.KEYS || kind == Kind.LEASED);
       }
     }
     if (hasLostKeys && hasHead) {

@@ -27,7 +27,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -373,7 +372,8 @@ public final class StoreView implements FrozenState {
    *
    * @throws KvException if the request is invalid, its revision is unavailable, or the budget is
    *     exceeded
-   * @throws CancellationException if the budget reports that the request was canceled
+   * @throws java.util.concurrent.CancellationException if the budget reports that the request was
+   *     canceled
    */
   public RangeResponse range(RangeRequest request, RequestBudget budget) {
     return new Changes(this, budget).run(request).as(RangeResponse.class);
@@ -383,7 +383,8 @@ public final class StoreView implements FrozenState {
    * Executes a read-only transaction within a budget.
    *
    * @throws KvException as specified by {@link #range(RangeRequest, RequestBudget)}
-   * @throws CancellationException as specified by {@link #range(RangeRequest, RequestBudget)}
+   * @throws java.util.concurrent.CancellationException as specified by {@link #range(RangeRequest,
+   *     RequestBudget)}
    * @throws IllegalArgumentException if the transaction is not read-only
    */
   public TxnResponse txn(TxnRequest request, RequestBudget budget) {

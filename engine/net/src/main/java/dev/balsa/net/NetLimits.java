@@ -68,8 +68,8 @@ public record NetLimits(Sizes sizes, Timeouts timeouts, Retries retries, Handsha
    * @param pingMillis the keepalive interval; 5 to 60,000; the default is 500
    * @param idleMillis the time without incoming data after which a connection is closed; twice
    *     {@code pingMillis} to 600,000; the default is 3,000
-   * @param closeMillis the timeout for {@link dev.balsa.net.tcp.TcpTransport#close}; 10 to 600,000;
-   *     the default is 2,000
+   * @param closeMillis the timeout for {@code TcpTransport.close}; 10 to 600,000; the default is
+   *     2,000
    */
   public record Timeouts(
       int overtakeMillis,

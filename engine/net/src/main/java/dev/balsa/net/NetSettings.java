@@ -3,7 +3,6 @@ package dev.balsa.net;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.net.tls.CertificateNames;
 import dev.balsa.node.Build;
 import java.net.InetSocketAddress;
 import java.util.Collections;
@@ -17,15 +16,15 @@ import java.util.stream.Collectors;
  * The settings of a transport.
  *
  * @param identity this member's identity
- * @param bind the address to listen on; port 0 selects an ephemeral port (see {@link
- *     dev.balsa.net.tcp.TcpTransport#boundAddress()})
+ * @param bind the address to listen on; port 0 selects an ephemeral port (see {@code
+ *     TcpTransport.boundAddress()})
  * @param peers the addresses of each other member, which are dialed in turn until one connects. An
  *     entry for this member is ignored, so all members can share one list. An unresolved address is
  *     resolved on every dial
  * @param limits the limits and timeouts
  * @param security how members authenticate each other
- * @param cluster the cluster name used in certificates (see {@link CertificateNames#member});
- *     ignored without TLS
+ * @param cluster the cluster name used in certificates (see {@link
+ *     dev.balsa.net.tls.CertificateNames#member}); ignored without TLS
  * @param known the known peers
  * @param build this member's build, which must be that of its node; {@link Build#current()} by
  *     default

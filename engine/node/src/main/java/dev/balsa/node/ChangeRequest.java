@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A change of one member, or of the leader, that any member accepts; see {@link
- * dev.balsa.node.driver.RaftNode#requestChange}.
+ * A change of one member, or of the leader, that any member accepts; see {@code
+ * RaftNode.requestChange}.
  *
  * @param member the ID of the member. A number also denotes a member that has rejoined with a new
  *     data directory

@@ -64,11 +64,11 @@ public record NodeStatus(
   public enum Phase {
     /** The node is running. */
     RUNNING,
-    /** {@link dev.balsa.node.driver.RaftNode#close} stopped the node. */
+    /** {@code RaftNode.close} stopped the node. */
     STOPPED,
     /**
-     * An error stopped the node; {@link NodeEvent.Failed} and {@link
-     * dev.balsa.node.driver.RaftNode#terminated} have the cause.
+     * An error stopped the node; {@link NodeEvent.Failed} and {@code RaftNode.terminated} have the
+     * cause.
      */
     FAILED,
     /** The node stopped because it was removed from the cluster. */

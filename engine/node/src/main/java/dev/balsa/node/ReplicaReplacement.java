@@ -90,8 +90,7 @@ public final class ReplicaReplacement {
    *
    * @param status the current status of the node
    * @param successor the replacement that sent the request
-   * @param changeMembers requests a change, like {@link
-   *     dev.balsa.node.driver.RaftNode#changeMembers}
+   * @param changeMembers requests a change, like {@code RaftNode.changeMembers}
    */
   public void joinRequested(
       NodeStatus status,

@@ -1,6 +1,5 @@
 package dev.balsa.node;
 
-import dev.balsa.node.sessions.ClientSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +33,7 @@ public abstract sealed class RequestException extends RuntimeException {
       NO_SPACE,
       /** The command is larger than the limit. */
       TOO_LARGE,
-      /** The client session has expired; see {@link ClientSession}. */
+      /** The client session has expired; see {@code ClientSession}. */
       SESSION_EXPIRED,
       /**
        * The operation requires the leader, and this member is not the leader. The message

@@ -61,10 +61,10 @@ public interface StateMachine {
   }
 
   /**
-   * Returns whether a {@linkplain dev.balsa.node.sessions.Sessions session} that is short of space
-   * discards the result of a command, instead of rejecting later commands. Such a result never
-   * affects which commands are applied, so a tool can replay the log without computing it. Must
-   * depend only on the command. The default implementation returns false.
+   * Returns whether a session that is short of space discards the result of a command, instead of
+   * rejecting later commands. Such a result never affects which commands are applied, so a tool can
+   * replay the log without computing it. Must depend only on the command. The default
+   * implementation returns false.
    */
   default boolean isResultDiscardable(Bytes command) {
     return false;

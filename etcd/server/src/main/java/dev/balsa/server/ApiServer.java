@@ -3,7 +3,6 @@ package dev.balsa.server;
 import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.net.InsecureListenException;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.net.tls.Certificates;
@@ -127,7 +126,7 @@ public final class ApiServer implements AutoCloseable {
    * @return the bound address
    * @throws UncheckedIOException if the port cannot be opened or, with a {@link
    *     CertificateFilesException} as the cause, the certificates cannot be used
-   * @throws InsecureListenException if the security does not allow the address
+   * @throws dev.balsa.net.InsecureListenException if the security does not allow the address
    */
   public <A extends SocketAddress> A listen(A address, Security security) {
     requiresCertificates |= requiresCertificate(security);

@@ -12,7 +12,6 @@ import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.rpc.ServedMember;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
@@ -73,7 +72,7 @@ public final class ClientPort implements AutoCloseable {
    * @return the open port
    * @throws IllegalArgumentException if other machines could reach the address
    * @throws IllegalStateException if the member has stopped
-   * @throws UncheckedIOException if the port cannot be opened
+   * @throws java.io.UncheckedIOException if the port cannot be opened
    */
   public static ClientPort open(BalsaMember member, InetSocketAddress address) {
     return new ClientPort(member, address, new Security.LoopbackOnly());
@@ -90,7 +89,7 @@ public final class ClientPort implements AutoCloseable {
    * @param trustedCa the CA that must have issued each client's certificate
    * @return the open port
    * @throws IllegalStateException if the member has stopped
-   * @throws UncheckedIOException if the port cannot be opened or a file cannot be used
+   * @throws java.io.UncheckedIOException if the port cannot be opened or a file cannot be used
    */
   public static ClientPort openTls(
       BalsaMember member, InetSocketAddress address, Path certificate, Path key, Path trustedCa) {
@@ -109,7 +108,7 @@ public final class ClientPort implements AutoCloseable {
    *     certificate, and its trust manager must accept each client's certificate
    * @return the open port
    * @throws IllegalStateException if the member has stopped
-   * @throws UncheckedIOException if the port cannot be opened or the context has no valid
+   * @throws java.io.UncheckedIOException if the port cannot be opened or the context has no valid
    *     certificate
    */
   public static ClientPort openTls(
@@ -125,7 +124,7 @@ public final class ClientPort implements AutoCloseable {
    * @param address the address to listen on; port 0 selects a free port
    * @return the open port
    * @throws IllegalStateException if the member has stopped
-   * @throws UncheckedIOException if the port cannot be opened
+   * @throws java.io.UncheckedIOException if the port cannot be opened
    */
   public static ClientPort openInsecurePlaintext(BalsaMember member, InetSocketAddress address) {
     return new ClientPort(member, address, new Security.UnsafePlaintext());

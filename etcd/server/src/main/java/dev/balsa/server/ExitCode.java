@@ -87,8 +87,8 @@ public enum ExitCode {
       }
     }
     return switch (cause) {
-      case DivergedException other -> DIVERGED;
-      case RemovedException removed -> REMOVED;
+      case DivergedException ignored -> DIVERGED;
+      case RemovedException ignored -> REMOVED;
       case UncheckedIOException io when io.getCause() instanceof CorruptLogException -> CORRUPT;
       default -> NODE_FAILED;
     };

@@ -6,7 +6,6 @@ import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.Reply;
 import dev.balsa.server.limits.DescriptorLimit;
-import dev.balsa.server.rpc.CallGate;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.rpc.ServedMember;
@@ -24,7 +23,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Chooses the handler for a path. Every path is behind the {@link CallGate}. */
+/**
+ * Chooses the handler for a path. Every path is behind the {@link dev.balsa.server.rpc.CallGate}.
+ */
 final class Router implements Routes {
 
   /** The paths that a listener serves. Each value includes those of the values before it. */

@@ -1,8 +1,6 @@
 package dev.balsa.exception;
 
-import dev.balsa.recipes.Hold;
-
-/** Thrown when a caller relies on a {@link Hold} that was lost, which another may now have. */
+/** Thrown when a caller relies on a {@code Hold} that was lost, which another may now have. */
 public final class LockLostException extends BalsaException {
   private static final long serialVersionUID = 1;
 

@@ -1,8 +1,5 @@
 package dev.balsa.recipes;
 
-import dev.balsa.exception.CodecException;
-import dev.balsa.exception.LockLostException;
-import dev.balsa.exception.RequestFailedException;
 import java.time.Duration;
 
 /**
@@ -19,7 +16,8 @@ public interface Delivery<T> extends Hold {
    * Returns the element.
    *
    * @return the element
-   * @throws CodecException if the element cannot be decoded; {@link #done} can still remove it
+   * @throws dev.balsa.exception.CodecException if the element cannot be decoded; {@link #done} can
+   *     still remove it
    */
   T value();
 
@@ -34,8 +32,9 @@ public interface Delivery<T> extends Hold {
    * Removes the element from the queue and ends this delivery. {@link Transaction#done} does the
    * same atomically with other writes.
    *
-   * @throws LockLostException if the delivery has ended; the element is not removed
-   * @throws RequestFailedException if the request fails
+   * @throws dev.balsa.exception.LockLostException if the delivery has ended; the element is not
+   *     removed
+   * @throws dev.balsa.exception.RequestFailedException if the request fails
    */
   void done();
 
@@ -47,9 +46,9 @@ public interface Delivery<T> extends Hold {
    * @param delay the minimum delay, which is normally exceeded by up to 2 seconds plus 1%; with
    *     zero or less, the element is available at once, at its old position
    * @throws IllegalArgumentException if the delay is longer than 100 years
-   * @throws LockLostException if the delivery has ended
-   * @throws RequestFailedException if a request fails; the delivery ends, and the element may be
-   *     delivered again without a delay
+   * @throws dev.balsa.exception.LockLostException if the delivery has ended
+   * @throws dev.balsa.exception.RequestFailedException if a request fails; the delivery ends, and
+   *     the element may be delivered again without a delay
    */
   void redeliverAfter(Duration delay);
 
@@ -59,7 +58,8 @@ public interface Delivery<T> extends Hold {
    * the first attempt, and doubles with each further one up to 64 seconds. If the delay cannot be
    * stored, for example because the store is full, the element is released without one.
    *
-   * @throws LockLostException if the delivery was lost, so another consumer may have received it
+   * @throws dev.balsa.exception.LockLostException if the delivery was lost, so another consumer may
+   *     have received it
    */
   @Override
   void close();

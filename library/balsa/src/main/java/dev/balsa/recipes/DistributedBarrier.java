@@ -1,7 +1,5 @@
 package dev.balsa.recipes;
 
-import dev.balsa.exception.RejectedException;
-import dev.balsa.exception.RequestFailedException;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 
@@ -20,7 +18,7 @@ import java.util.concurrent.TimeoutException;
  * been counted without learning of it.
  *
  * <p>Barriers are thread-safe and follow the {@linkplain DistributedLock##waiting rules for
- * waiting}. Methods throw {@link RequestFailedException} if a request fails.
+ * waiting}. Methods throw {@link dev.balsa.exception.RequestFailedException} if a request fails.
  *
  * <p>Applications must not implement this interface; a release may add methods.
  */
@@ -30,7 +28,7 @@ public interface DistributedBarrier {
    *
    * @return the number of the round, starting at 1
    * @throws IllegalArgumentException if the barrier exists with another number of parties
-   * @throws RejectedException if the barrier is deleted during the wait
+   * @throws dev.balsa.exception.RejectedException if the barrier is deleted during the wait
    * @throws InterruptedException if the thread is interrupted on entry or while waiting
    */
   long await() throws InterruptedException;
@@ -43,7 +41,7 @@ public interface DistributedBarrier {
    * @return the number of the round, starting at 1
    * @throws TimeoutException if the timeout elapses; no round has counted this party
    * @throws IllegalArgumentException if the barrier exists with another number of parties
-   * @throws RejectedException if the barrier is deleted during the wait
+   * @throws dev.balsa.exception.RejectedException if the barrier is deleted during the wait
    * @throws InterruptedException if the thread is interrupted on entry or while waiting
    */
   long await(Duration timeout) throws InterruptedException, TimeoutException;
@@ -55,8 +53,8 @@ public interface DistributedBarrier {
   int waiting();
 
   /**
-   * Deletes the barrier if it exists. Waiters throw {@link RejectedException}. A later wait creates
-   * the barrier again, starting at round 1.
+   * Deletes the barrier if it exists. Waiters throw {@link dev.balsa.exception.RejectedException}.
+   * A later wait creates the barrier again, starting at round 1.
    */
   void delete();
 }

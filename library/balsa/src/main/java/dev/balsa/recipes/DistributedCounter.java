@@ -1,6 +1,5 @@
 package dev.balsa.recipes;
 
-import dev.balsa.exception.RejectedException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +22,9 @@ public interface DistributedCounter {
    * does not conflict with other writers, unless the server is etcd.
    *
    * @param delta the amount, which may be negative
-   * @throws RejectedException with the reason {@code FAILED_PRECONDITION} if the sum overflows or
-   *     the stored value is not a number; in a transaction, the commit may throw it instead
+   * @throws dev.balsa.exception.RejectedException with the reason {@code FAILED_PRECONDITION} if
+   *     the sum overflows or the stored value is not a number; in a transaction, the commit may
+   *     throw it instead
    */
   void add(long delta);
 
@@ -41,8 +41,8 @@ public interface DistributedCounter {
    *
    * @param delta the amount, which may be negative
    * @return the new value
-   * @throws RejectedException with the reason {@code FAILED_PRECONDITION} if the sum overflows or
-   *     the stored value is not a number
+   * @throws dev.balsa.exception.RejectedException with the reason {@code FAILED_PRECONDITION} if
+   *     the sum overflows or the stored value is not a number
    */
   long addAndGet(long delta);
 

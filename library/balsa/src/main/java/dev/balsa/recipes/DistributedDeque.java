@@ -1,6 +1,5 @@
 package dev.balsa.recipes;
 
-import dev.balsa.exception.CodecException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +65,7 @@ public interface DistributedDeque<T> {
    * Removes the first element. Concurrent callers get different elements.
    *
    * @return the element, or null if the deque is empty
-   * @throws CodecException if the element cannot be decoded; it is not removed
+   * @throws dev.balsa.exception.CodecException if the element cannot be decoded; it is not removed
    */
   @Nullable T pollFirst();
 
@@ -74,7 +73,7 @@ public interface DistributedDeque<T> {
    * Removes the last element. Concurrent callers get different elements.
    *
    * @return the element, or null if the deque is empty
-   * @throws CodecException if the element cannot be decoded; it is not removed
+   * @throws dev.balsa.exception.CodecException if the element cannot be decoded; it is not removed
    */
   @Nullable T pollLast();
 

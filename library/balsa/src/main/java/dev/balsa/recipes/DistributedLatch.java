@@ -1,7 +1,5 @@
 package dev.balsa.recipes;
 
-import dev.balsa.exception.RejectedException;
-import dev.balsa.exception.RequestFailedException;
 import java.time.Duration;
 
 /**
@@ -16,7 +14,7 @@ import java.time.Duration;
  * }
  *
  * <p>Latches are thread-safe and follow the {@linkplain DistributedLock##waiting rules for
- * waiting}. Methods throw {@link RequestFailedException} if a request fails.
+ * waiting}. Methods throw {@link dev.balsa.exception.RequestFailedException} if a request fails.
  *
  * <p>Applications must not implement this interface; a release may add methods.
  */
@@ -36,7 +34,8 @@ public interface DistributedLatch {
    * Waits until the count reaches zero. A waiter also returns if a reset or deletion follows
    * immediately, unless the cluster compacts that history before the waiter receives it.
    *
-   * @throws RejectedException if the latch is deleted before the count reaches zero
+   * @throws dev.balsa.exception.RejectedException if the latch is deleted before the count reaches
+   *     zero
    * @throws InterruptedException if the thread is interrupted on entry or while waiting
    */
   void await() throws InterruptedException;
@@ -46,7 +45,8 @@ public interface DistributedLatch {
    *
    * @param timeout the maximum time to wait
    * @return false if the timeout elapses
-   * @throws RejectedException if the latch is deleted before the count reaches zero
+   * @throws dev.balsa.exception.RejectedException if the latch is deleted before the count reaches
+   *     zero
    * @throws InterruptedException if the thread is interrupted on entry or while waiting
    */
   boolean await(Duration timeout) throws InterruptedException;
@@ -59,8 +59,8 @@ public interface DistributedLatch {
   void reset(long newCount);
 
   /**
-   * Deletes the latch if it exists. Waiters throw {@link RejectedException}. A later wait or
-   * countdown creates the latch again with its initial count.
+   * Deletes the latch if it exists. Waiters throw {@link dev.balsa.exception.RejectedException}. A
+   * later wait or countdown creates the latch again with its initial count.
    */
   void delete();
 }

@@ -1,7 +1,5 @@
 package dev.balsa.recipes;
 
-import dev.balsa.exception.LockLostException;
-import dev.balsa.exception.RequestFailedException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -28,18 +26,18 @@ import org.jspecify.annotations.Nullable;
  * thread ends, the lock is released within a third of the lease's TTL. In contrast, {@link
  * #acquire} returns a {@link Hold}, which belongs to no thread and is not reentrant.
  *
- * <p>Reentering a lock that has been lost throws {@link LockLostException}. Once that exception or
- * {@link #isHeldByCurrentThread} has told a thread of the loss, it need not call {@link #unlock}:
- * its next attempt acquires the lock anew, with a hold count of one.
+ * <p>Reentering a lock that has been lost throws {@link dev.balsa.exception.LockLostException}.
+ * Once that exception or {@link #isHeldByCurrentThread} has told a thread of the loss, it need not
+ * call {@link #unlock}: its next attempt acquires the lock anew, with a hold count of one.
  *
  * <h2 id="waiting">Waiting</h2>
  *
  * <p>These rules apply to all recipes. A call without a timeout keeps waiting while the cluster is
  * unavailable. A timeout limits the wait for other holders, and a zero or negative one does not
  * wait for them. A request in progress still gets its request timeout, and the call throws {@link
- * RequestFailedException} if the cluster does not respond. So does every call when its member or
- * client stops. A call that ends without a hold never acquires it later. Methods that wait throw
- * {@link IllegalStateException} in the body of a transaction.
+ * dev.balsa.exception.RequestFailedException} if the cluster does not respond. So does every call
+ * when its member or client stops. A call that ends without a hold never acquires it later. Methods
+ * that wait throw {@link IllegalStateException} in the body of a transaction.
  *
  * <p>Locks are thread-safe, and two locks with the same name from the same instance are equal. A
  * lock that is neither held nor awaited stores nothing, so it need not be deleted.
@@ -91,7 +89,7 @@ public interface DistributedLock extends Lock {
    *
    * @return the address of the holder's member or client, the key of an etcd client that stores no
    *     value, or empty if the lock is free
-   * @throws RequestFailedException if the request fails
+   * @throws dev.balsa.exception.RequestFailedException if the request fails
    */
   Optional<String> holder();
 
@@ -126,7 +124,7 @@ public interface DistributedLock extends Lock {
    * Decrements the hold count, and releases the lock like {@link Hold#close} if it reaches zero.
    *
    * @throws IllegalMonitorStateException if the current thread has not locked this lock
-   * @throws LockLostException if the count reaches zero and the lock was lost
+   * @throws dev.balsa.exception.LockLostException if the count reaches zero and the lock was lost
    */
   @Override
   void unlock();

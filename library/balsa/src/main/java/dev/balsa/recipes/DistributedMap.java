@@ -1,6 +1,5 @@
 package dev.balsa.recipes;
 
-import dev.balsa.exception.RejectedException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -91,8 +90,8 @@ public interface DistributedMap<K, V> {
    * @param key the key
    * @param value the value
    * @return the registration, which removes the entry when it or this instance is closed
-   * @throws RejectedException if the cluster rejects the entry, for example for its size or a
-   *     missing permission to read and write this map
+   * @throws dev.balsa.exception.RejectedException if the cluster rejects the entry, for example for
+   *     its size or a missing permission to read and write this map
    * @throws IllegalStateException if called in the body of a transaction
    */
   Registration<V> register(K key, V value);
@@ -110,7 +109,8 @@ public interface DistributedMap<K, V> {
    * Atomically sets the values of several keys.
    *
    * @param entries the entries; at most the cluster's limit for one transaction, 128 by default
-   * @throws RejectedException with the reason {@code TOO_LARGE} if there are too many entries
+   * @throws dev.balsa.exception.RejectedException with the reason {@code TOO_LARGE} if there are
+   *     too many entries
    */
   void putAll(Map<? extends K, ? extends V> entries);
 
@@ -229,8 +229,8 @@ public interface DistributedMap<K, V> {
    * Reads all entries in one request. Use {@link #page} for a large map.
    *
    * @return an unmodifiable snapshot, in key order
-   * @throws RejectedException with the reason {@code TOO_LARGE} if the entries exceed the
-   *     {@linkplain dev.balsa.recipes budget of a read}
+   * @throws dev.balsa.exception.RejectedException with the reason {@code TOO_LARGE} if the entries
+   *     exceed the {@linkplain dev.balsa.recipes budget of a read}
    */
   Map<K, V> all();
 
@@ -362,7 +362,7 @@ public interface DistributedMap<K, V> {
    * latest state: after the next change, or a pause that grows from 0.1 to 10 seconds. An entry
    * that cannot be decoded is logged as an error and left out. If this instance may not read the
    * map, or the map exceeds 32 MiB or the budget of a read, {@link Subscription#terminated} fails
-   * with a {@link RejectedException}, which is also logged.
+   * with a {@link dev.balsa.exception.RejectedException}, which is also logged.
    *
    * <p>Each subscription keeps the whole map in memory, both encoded and decoded. It decodes only
    * the entries that have changed, so successive states share their keys and values, which you must

@@ -1,7 +1,5 @@
 package dev.balsa.recipes;
 
-import dev.balsa.exception.RequestFailedException;
-import dev.balsa.exception.UnknownOutcomeException;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Queues are thread-safe and follow the {@linkplain DistributedLock##waiting rules for waiting}.
  * The waiting consumers of one member or client are served in order; different instances compete.
- * Methods throw {@link RequestFailedException} if a request fails.
+ * Methods throw {@link dev.balsa.exception.RequestFailedException} if a request fails.
  *
  * <p>Applications must not implement this interface; a release may add methods.
  *
@@ -50,7 +48,7 @@ public interface DistributedQueue<T> {
   /**
    * Removes the first available element, waiting as long as necessary. Delivery is at most once:
    * the element is gone if this process dies, cannot decode it, or gets an {@link
-   * UnknownOutcomeException}. An interrupt never loses an element.
+   * dev.balsa.exception.UnknownOutcomeException}. An interrupt never loses an element.
    *
    * @return the element
    * @throws InterruptedException if the thread is interrupted on entry or while waiting

@@ -1,7 +1,5 @@
 package dev.balsa.recipes;
 
-import dev.balsa.exception.RejectedException;
-import dev.balsa.exception.RequestFailedException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * }
  *
  * <p>Semaphores are thread-safe and follow the {@linkplain DistributedLock##waiting rules for
- * waiting}. Methods throw {@link RequestFailedException} if a request fails.
+ * waiting}. Methods throw {@link dev.balsa.exception.RequestFailedException} if a request fails.
  *
  * <p>Applications must not implement this interface; a release may add methods.
  */
@@ -30,7 +28,7 @@ public interface DistributedSemaphore {
    * @return the hold, which releases the permits when it is closed
    * @throws IllegalArgumentException if the semaphore has fewer permits in total, or is resized to
    *     fewer during the wait
-   * @throws RejectedException if the semaphore is deleted during the wait
+   * @throws dev.balsa.exception.RejectedException if the semaphore is deleted during the wait
    * @throws InterruptedException if the thread is interrupted on entry or while waiting
    */
   Hold acquire(int permits) throws InterruptedException;
@@ -43,7 +41,7 @@ public interface DistributedSemaphore {
    * @return the hold, or null if the timeout elapses
    * @throws IllegalArgumentException if the semaphore has fewer permits in total, or is resized to
    *     fewer during the wait
-   * @throws RejectedException if the semaphore is deleted during the wait
+   * @throws dev.balsa.exception.RejectedException if the semaphore is deleted during the wait
    * @throws InterruptedException if the thread is interrupted on entry or while waiting
    */
   @Nullable Hold tryAcquire(int permits, Duration timeout) throws InterruptedException;
@@ -63,9 +61,9 @@ public interface DistributedSemaphore {
   void resize(int permits);
 
   /**
-   * Deletes the semaphore if it exists. Waiters throw {@link RejectedException}. Holders keep their
-   * permits, which count against a new semaphore with the same name. A later acquisition creates
-   * the semaphore again.
+   * Deletes the semaphore if it exists. Waiters throw {@link
+   * dev.balsa.exception.RejectedException}. Holders keep their permits, which count against a new
+   * semaphore with the same name. A later acquisition creates the semaphore again.
    */
   void delete();
 }

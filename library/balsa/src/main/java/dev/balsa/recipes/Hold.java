@@ -1,7 +1,5 @@
 package dev.balsa.recipes;
 
-import dev.balsa.exception.LockLostException;
-
 /**
  * Represents ownership of a lock, of permits, of a queue element or of an election's leadership. A
  * hold ends when it is closed or lost. It is lost if the lease of its member or client expires,
@@ -62,7 +60,8 @@ public interface Hold extends AutoCloseable {
    * the request timeout, the release continues in the background. Waits up to a second for a
    * running {@link #onLost} action. Further calls have no effect.
    *
-   * @throws LockLostException if the hold was lost, so another process may have acquired it
+   * @throws dev.balsa.exception.LockLostException if the hold was lost, so another process may have
+   *     acquired it
    */
   @Override
   void close();

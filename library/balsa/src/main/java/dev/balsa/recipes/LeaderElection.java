@@ -1,6 +1,5 @@
 package dev.balsa.recipes;
 
-import dev.balsa.exception.RequestFailedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -117,7 +116,7 @@ public interface LeaderElection extends AutoCloseable {
    * Reads the value of the current leader.
    *
    * @return the value, or empty if there is no candidate
-   * @throws RequestFailedException if the request fails
+   * @throws dev.balsa.exception.RequestFailedException if the request fails
    */
   Optional<String> leader();
 
@@ -126,7 +125,7 @@ public interface LeaderElection extends AutoCloseable {
    * succeed it in this order. A candidate whose process has died is listed until its lease expires.
    *
    * @return an immutable list, which is empty if there is no candidate
-   * @throws RequestFailedException if the request fails
+   * @throws dev.balsa.exception.RequestFailedException if the request fails
    */
   List<String> candidates();
 

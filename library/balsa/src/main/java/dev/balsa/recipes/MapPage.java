@@ -1,8 +1,6 @@
 package dev.balsa.recipes;
 
-import dev.balsa.exception.RejectedException;
 import java.util.Map;
-import java.util.NoSuchElementException;
 
 /**
  * A part of a snapshot of a {@link DistributedMap}. All pages of a snapshot have the same revision.
@@ -39,9 +37,9 @@ public interface MapPage<K, V> {
    * Reads the next page.
    *
    * @return the page
-   * @throws NoSuchElementException if this is the last page
-   * @throws RejectedException with the reason {@code COMPACTED} if the cluster has discarded the
-   *     snapshot; continue on a new one with {@link DistributedMap#pageAfter}
+   * @throws java.util.NoSuchElementException if this is the last page
+   * @throws dev.balsa.exception.RejectedException with the reason {@code COMPACTED} if the cluster
+   *     has discarded the snapshot; continue on a new one with {@link DistributedMap#pageAfter}
    */
   MapPage<K, V> next();
 }

@@ -1,6 +1,5 @@
 package dev.balsa.recipes;
 
-import dev.balsa.exception.RejectedException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +32,8 @@ public interface Registration<V> extends AutoCloseable {
    * latest value is written later. The hold stays the same.
    *
    * @param value the new value
-   * @throws RejectedException if a permanent failure has ended this registration, now or earlier
+   * @throws dev.balsa.exception.RejectedException if a permanent failure has ended this
+   *     registration, now or earlier
    * @throws IllegalStateException if this registration is closed, or in the body of a transaction
    */
   void set(V value);

@@ -1,7 +1,5 @@
 package dev.balsa.recipes;
 
-import dev.balsa.exception.LockLostException;
-
 /**
  * An atomic group of reads and writes on several data structures. Pass it to the {@code within}
  * method of each structure, which throws {@link IllegalArgumentException} if the structure is from
@@ -30,7 +28,8 @@ public interface Transaction {
    * the next holder has started.
    *
    * @param hold a hold that was acquired before the transaction
-   * @throws LockLostException if the hold has ended; the transaction then writes nothing
+   * @throws dev.balsa.exception.LockLostException if the hold has ended; the transaction then
+   *     writes nothing
    */
   void require(Hold hold);
 
@@ -39,7 +38,8 @@ public interface Transaction {
    * effect exactly once per element.
    *
    * @param delivery a delivery that was received before the transaction
-   * @throws LockLostException if the delivery has ended; the transaction then writes nothing
+   * @throws dev.balsa.exception.LockLostException if the delivery has ended; the transaction then
+   *     writes nothing
    */
   void done(Delivery<?> delivery);
 }

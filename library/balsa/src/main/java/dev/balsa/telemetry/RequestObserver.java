@@ -1,8 +1,6 @@
 package dev.balsa.telemetry;
 
-import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
-import dev.balsa.exception.UnknownOutcomeException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,8 +50,8 @@ public interface RequestObserver {
     /**
      * Called once, when the request ends.
      *
-     * @param failure null on success, or else a {@link RejectedException} or an {@link
-     *     UnknownOutcomeException}
+     * @param failure null on success, or else a {@link dev.balsa.exception.RejectedException} or an
+     *     {@link dev.balsa.exception.UnknownOutcomeException}
      */
     void ended(@Nullable RequestFailedException failure);
   }

@@ -90,8 +90,8 @@ public final class BalsaMetrics implements MeterBinder {
   private static String outcome(@Nullable RequestFailedException failure) {
     return switch (failure) {
       case null -> "success";
-      case RejectedException rejected -> "rejected";
-      case UnknownOutcomeException unknown -> "unknown";
+      case RejectedException ignored -> "rejected";
+      case UnknownOutcomeException ignored -> "unknown";
     };
   }
 }

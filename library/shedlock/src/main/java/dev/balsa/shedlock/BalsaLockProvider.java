@@ -2,7 +2,6 @@ package dev.balsa.shedlock;
 
 import dev.balsa.Balsa;
 import dev.balsa.codec.Codec;
-import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.recipes.DistributedMap;
 import java.time.Duration;
@@ -48,8 +47,8 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  * different machines are never compared, so they need not be synchronized.
  *
  * <p>Locking, extending and unlocking ignore interrupts and preserve the interrupt status. They
- * throw {@link RequestFailedException} if the cluster does not respond; ShedLock then does not run
- * the task. This class is thread-safe.
+ * throw {@link dev.balsa.exception.RequestFailedException} if the cluster does not respond;
+ * ShedLock then does not run the task. This class is thread-safe.
  */
 @SuppressWarnings("CollectionUndefinedEquality") // The sets compare futures by identity.
 public final class BalsaLockProvider implements ExtensibleLockProvider {
@@ -88,7 +87,7 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
    *
    * @param configuration the name and the durations of the lock
    * @return the lock, or an empty optional if it is held
-   * @throws RequestFailedException if the cluster does not respond
+   * @throws dev.balsa.exception.RequestFailedException if the cluster does not respond
    */
   @Override
   public Optional<SimpleLock> lock(LockConfiguration configuration) {

@@ -1,7 +1,6 @@
 package dev.balsa.simulator;
 
 import dev.balsa.core.Check;
-import dev.balsa.core.Settings;
 import dev.balsa.simulator.plan.LevelPlan;
 import dev.balsa.simulator.plan.Plan;
 import java.time.Duration;
@@ -189,8 +188,8 @@ public final class Simulation {
    * checks. Runs the same seeds repeatedly on the calling thread.
    *
    * @param seeds the number of seeds per round, at least 1; the first five-member seeds are used
-   * @param shippedTimeouts whether to use the timeouts of {@link Settings#DEFAULT} instead of the
-   *     randomly chosen ones, which are usually shorter
+   * @param shippedTimeouts whether to use the timeouts of {@link dev.balsa.core.Settings#DEFAULT}
+   *     instead of the randomly chosen ones, which are usually shorter
    * @param warmUpSeconds the CPU time to spend on warm-up rounds
    * @param seconds the CPU time to measure for; the last round always completes
    */

@@ -34,43 +34,43 @@ public final class EventJson {
   /** Returns the kind of an event. */
   public static String kind(Event event) {
     return switch (event) {
-      case Event.Received received -> "received";
-      case Event.Propose propose -> "propose";
-      case Event.ChangeMembership change -> "change";
-      case Event.RaiseLevel raise -> "raise";
-      case Event.Read read -> "read";
-      case Event.TransferLeadership transfer -> "transfer";
-      case Event.Persisted persisted -> "persisted";
-      case Event.DiskFull full -> "disk-full";
-      case Event.DiskHasRoom room -> "disk-has-room";
-      case Event.Stalled stalled -> "stalled";
-      case Event.Disconnected lost -> "disconnected";
-      case Event.LogRead read -> "log-read";
-      case Event.SnapshotTaken snapshotTaken -> "snapshot-taken";
-      case Event.SnapshotReceived received -> "snapshot-received";
-      case Event.SnapshotSent sent -> "snapshot-sent";
+      case Event.Received ignored -> "received";
+      case Event.Propose ignored -> "propose";
+      case Event.ChangeMembership ignored -> "change";
+      case Event.RaiseLevel ignored -> "raise";
+      case Event.Read ignored -> "read";
+      case Event.TransferLeadership ignored -> "transfer";
+      case Event.Persisted ignored -> "persisted";
+      case Event.DiskFull ignored -> "disk-full";
+      case Event.DiskHasRoom ignored -> "disk-has-room";
+      case Event.Stalled ignored -> "stalled";
+      case Event.Disconnected ignored -> "disconnected";
+      case Event.LogRead ignored -> "log-read";
+      case Event.SnapshotTaken ignored -> "snapshot-taken";
+      case Event.SnapshotReceived ignored -> "snapshot-received";
+      case Event.SnapshotSent ignored -> "snapshot-sent";
     };
   }
 
   /** Returns the kind of an effect. */
   public static String kind(Effect effect) {
     return switch (effect) {
-      case Effect.Persist persist -> "persist";
-      case Effect.ReadLog read -> "read-log";
-      case Effect.Send send -> "send";
-      case Effect.SendSnapshot send -> "send-snapshot";
-      case Effect.RestoreSnapshot restore -> "restore-snapshot";
-      case Effect.Commit commit -> "commit";
-      case Effect.ReadReady ready -> "read-ready";
-      case Effect.Proposed proposed -> "proposed";
-      case Effect.Rejected rejected -> "refused";
-      case Effect.Transferred transferred -> "transferred";
-      case Effect.RoleChanged changed -> "role";
-      case Effect.LeaderChanged changed -> "leader";
-      case Effect.ConfigurationChanged changed -> "configuration";
-      case Effect.Removed removed -> "removed";
-      case Effect.EntriesLost lost -> "entries-lost";
-      case Effect.Noted noted -> "noted";
+      case Effect.Persist ignored -> "persist";
+      case Effect.ReadLog ignored -> "read-log";
+      case Effect.Send ignored -> "send";
+      case Effect.SendSnapshot ignored -> "send-snapshot";
+      case Effect.RestoreSnapshot ignored -> "restore-snapshot";
+      case Effect.Commit ignored -> "commit";
+      case Effect.ReadReady ignored -> "read-ready";
+      case Effect.Proposed ignored -> "proposed";
+      case Effect.Rejected ignored -> "refused";
+      case Effect.Transferred ignored -> "transferred";
+      case Effect.RoleChanged ignored -> "role";
+      case Effect.LeaderChanged ignored -> "leader";
+      case Effect.ConfigurationChanged ignored -> "configuration";
+      case Effect.Removed ignored -> "removed";
+      case Effect.EntriesLost ignored -> "entries-lost";
+      case Effect.Noted ignored -> "noted";
     };
   }
 
@@ -87,11 +87,11 @@ public final class EventJson {
           line.number("id", transfer.id()).number("to", transfer.to());
       case Event.Persisted persisted -> line.number("sequence", persisted.sequence());
       case Event.DiskFull full -> line.number("spareBytes", full.spareBytes());
-      case Event.DiskHasRoom room -> line;
+      case Event.DiskHasRoom ignored -> line;
       case Event.Stalled stalled -> line.bool("stalled", stalled.isStalled());
       case Event.Disconnected lost -> line.number("peer", lost.member());
       case Event.LogRead read -> add(line.number("to", read.to()), read.entries());
-      case Event.SnapshotTaken snapshotTaken -> line.number("index", snapshotTaken.meta().index());
+      case Event.SnapshotTaken taken -> line.number("index", taken.meta().index());
       case Event.SnapshotReceived received -> line.number("index", received.meta().index());
       case Event.SnapshotSent sent ->
           line.number("to", sent.to())
@@ -184,13 +184,13 @@ public final class EventJson {
 
   private static String name(Message message) {
     return switch (message) {
-      case Message.PreVote m -> "PreVote";
-      case Message.PreVoteResponse m -> "PreVoteResponse";
-      case Message.RequestVote m -> "RequestVote";
-      case Message.RequestVoteResponse m -> "RequestVoteResponse";
-      case Message.AppendEntries m -> "AppendEntries";
-      case Message.AppendEntriesResponse m -> "AppendEntriesResponse";
-      case Message.TimeoutNow m -> "TimeoutNow";
+      case Message.PreVote ignored -> "PreVote";
+      case Message.PreVoteResponse ignored -> "PreVoteResponse";
+      case Message.RequestVote ignored -> "RequestVote";
+      case Message.RequestVoteResponse ignored -> "RequestVoteResponse";
+      case Message.AppendEntries ignored -> "AppendEntries";
+      case Message.AppendEntriesResponse ignored -> "AppendEntriesResponse";
+      case Message.TimeoutNow ignored -> "TimeoutNow";
     };
   }
 

@@ -12,7 +12,7 @@ public final class AuthChanges {
   private AuthChanges() {}
 
   /**
-   * Returns the state after a request that {@link dev.balsa.kv.Access} has authorized.
+   * Returns the state after a request that {@code Access} has authorized.
    *
    * @param quotaBytes the smaller of the store's quota and its memory quota, on which the limits
    *     for users, roles and tokens depend
@@ -22,8 +22,8 @@ public final class AuthChanges {
       AuthState state, AuthRequest request, long logTimeMillis, long quotaBytes) {
     AuthState next =
         switch (request) {
-          case AuthRequest.Enable enable -> enable(state);
-          case AuthRequest.Disable disable ->
+          case AuthRequest.Enable ignored -> enable(state);
+          case AuthRequest.Disable ignored ->
               state.enabled() ? state.withEnabled(false).with(Tokens.NONE).revised() : state;
           case AuthRequest.UserAdd add -> addUser(state, add);
           case AuthRequest.UserDelete delete -> {

@@ -1,10 +1,8 @@
 package dev.balsa.kv.codec;
 
-import dev.balsa.kv.requests.Caller;
-
 /**
  * The connection on which a request arrived, for the audit logs of all members. Unlike a {@link
- * Caller}, it does not affect the response.
+ * dev.balsa.kv.requests.Caller}, it does not affect the response.
  *
  * @param address the client's IP address, or empty if it was not recorded
  * @param certificate the subject of the client's verified certificate, or empty

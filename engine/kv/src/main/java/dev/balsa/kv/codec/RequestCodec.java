@@ -40,8 +40,8 @@ public final class RequestCodec {
       case AddRequest add -> 32 + add.key().length();
       case RangeRequest range -> 64 + range.key().length() + range.rangeEnd().length();
       case DeleteRangeRequest delete -> 32 + delete.key().length() + delete.rangeEnd().length();
-      case TxnRequest txn -> 256;
-      case ControlRequest control -> 64;
+      case TxnRequest ignored -> 256;
+      case ControlRequest ignored -> 64;
     };
   }
 

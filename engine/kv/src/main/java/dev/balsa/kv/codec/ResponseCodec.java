@@ -49,9 +49,9 @@ public final class ResponseCodec {
       case TxnResponse txn ->
           SIZE_MIN + txn.responses().stream().mapToInt(ResponseCodec::sizeHint).sum();
       case PutSequentialResponse put -> SIZE_MIN + put.key().length();
-      case AddResponse add -> SIZE_MIN;
-      case ControlResponse control -> SIZE_MIN;
-      case ErrorResponse rejected -> SIZE_MIN;
+      case AddResponse ignored -> SIZE_MIN;
+      case ControlResponse ignored -> SIZE_MIN;
+      case ErrorResponse ignored -> SIZE_MIN;
     };
   }
 

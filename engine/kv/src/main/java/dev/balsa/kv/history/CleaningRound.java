@@ -96,7 +96,10 @@ final class CleaningRound implements FileJob {
     for (Marks marks :
         live.stream().sorted(Comparator.comparingDouble(this::utilization)).toList()) {
       if (bytes > targetBytes && isComplete && isWorthCopying(marks)) {
-        isComplete = marking.trySelect(marks) && chosen.add(marks);
+        isComplete = marking.trySelect(marks);
+        if (isComplete) {
+          chosen.add(marks);
+        }
         bytes -= Math.max(0, marks.span.table().sizeBytes() - marks.bytes);
       }
     }

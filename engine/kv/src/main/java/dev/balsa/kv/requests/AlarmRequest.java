@@ -1,8 +1,8 @@
 package dev.balsa.kv.requests;
 
 /**
- * Lists, raises or clears alarms, like etcd's {@code AlarmRequest}. The response is an {@link
- * dev.balsa.kv.responses.AlarmResponse}.
+ * Lists, raises or clears alarms, like etcd's {@code AlarmRequest}. The response is an {@code
+ * AlarmResponse}.
  *
  * @param action the action to perform
  * @param memberId the member; ignored when listing

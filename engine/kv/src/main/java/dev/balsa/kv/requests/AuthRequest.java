@@ -4,8 +4,8 @@ import dev.balsa.core.Bytes;
 
 /**
  * A change to users, roles or tokens, named as in etcd's Auth service. Passwords and tokens appear
- * only as hashes, because requests are stored in the log. The response is a {@link
- * dev.balsa.kv.responses.RevisionResponse}.
+ * only as hashes, because requests are stored in the log. The response is a {@code
+ * RevisionResponse}.
  */
 public sealed interface AuthRequest extends ControlRequest {
   /** Enables authentication. Requires a user "root" with the role "root". */

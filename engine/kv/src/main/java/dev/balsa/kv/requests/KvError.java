@@ -1,7 +1,6 @@
 package dev.balsa.kv.requests;
 
 import dev.balsa.core.MalformedBytesException;
-import dev.balsa.kv.StoreLimits;
 
 /**
  * The reason why a request was rejected, with etcd's error text so that its clients recognize it.
@@ -33,10 +32,10 @@ public enum KvError {
   NO_SPACE(11, Code.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded"),
   /** The sequence numbers for a prefix are exhausted. */
   SEQUENCE_EXHAUSTED(12, Code.OUT_OF_RANGE, "balsa: sequence numbers for the prefix are exhausted"),
-  /** The response would be larger than {@link StoreLimits#responseBytesMax()}. */
+  /** The response would be larger than {@code StoreLimits.responseBytesMax()}. */
   RESPONSE_TOO_LARGE(
       13, Code.INVALID_ARGUMENT, "balsa: response is too large; request fewer keys, or keys only"),
-  /** The request would visit more than {@link StoreLimits#visitedKeysMax()} keys. */
+  /** The request would visit more than {@code StoreLimits.visitedKeysMax()} keys. */
   TOO_MANY_KEYS(
       14, Code.INVALID_ARGUMENT, "balsa: request scans too many keys; use fewer or smaller ranges"),
   /** The command cannot be decoded. */
@@ -51,12 +50,12 @@ public enum KvError {
   TOO_MANY_ALARMS(19, Code.RESOURCE_EXHAUSTED, "balsa: too many alarms are raised; disarm some"),
   /** The user's leases fill its share of the quotas. */
   TOO_MANY_LEASES(20, Code.RESOURCE_EXHAUSTED, "balsa: the user has too many leases; revoke some"),
-  /** The store has as many leases as the {@link StoreLimits#memoryQuotaBytes()} allows. */
+  /** The store has as many leases as the {@code StoreLimits.memoryQuotaBytes()} allows. */
   LEASES_FULL(21, Code.RESOURCE_EXHAUSTED, "balsa: there are too many leases; revoke some"),
-  /** Deleting the keys of the lease would exceed the {@link StoreLimits#memoryQuotaBytes()}. */
+  /** Deleting the keys of the lease would exceed the {@code StoreLimits.memoryQuotaBytes()}. */
   TOO_MANY_LEASE_KEYS(
       22, Code.RESOURCE_EXHAUSTED, "balsa: the lease has too many keys; use several leases"),
-  /** The changes and the response would exceed the {@link StoreLimits#memoryQuotaBytes()}. */
+  /** The changes and the response would exceed the {@code StoreLimits.memoryQuotaBytes()}. */
   WRITE_TOO_LARGE(
       23,
       Code.INVALID_ARGUMENT,

@@ -3,8 +3,7 @@ package dev.balsa.kv.requests;
 import java.util.List;
 
 /**
- * Resets the time to live of leases. The response is a {@link
- * dev.balsa.kv.responses.LeaseRenewResponse}.
+ * Resets the time to live of leases. The response is a {@code LeaseRenewResponse}.
  *
  * @param ids the lease IDs, which may be unknown or repeated
  */

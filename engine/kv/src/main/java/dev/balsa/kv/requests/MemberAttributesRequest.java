@@ -1,8 +1,7 @@
 package dev.balsa.kv.requests;
 
 /**
- * Replaces the attributes of a member. The response is a {@link
- * dev.balsa.kv.responses.RevisionResponse}.
+ * Replaces the attributes of a member. The response is a {@code RevisionResponse}.
  *
  * @param attributes the new attributes; {@linkplain MemberAttributes#isEmpty empty} attributes
  *     delete the record

@@ -2,12 +2,11 @@ package dev.balsa.kv.requests;
 
 /**
  * Records a member's quotas in the replicated state. The cluster uses the smallest of each. The
- * response is a {@link dev.balsa.kv.responses.RevisionResponse}.
+ * response is a {@code RevisionResponse}.
  *
  * @param member the member ID
- * @param quotaBytes see {@link dev.balsa.kv.StoreLimits#storeBytesMax()}; {@link #NONE} deletes the
- *     record
- * @param memoryQuotaBytes see {@link dev.balsa.kv.StoreLimits#memoryQuotaBytes()}
+ * @param quotaBytes see {@code StoreLimits.storeBytesMax()}; {@link #NONE} deletes the record
+ * @param memoryQuotaBytes see {@code StoreLimits.memoryQuotaBytes()}
  */
 public record QuotaRequest(long member, long quotaBytes, long memoryQuotaBytes)
     implements ControlRequest {

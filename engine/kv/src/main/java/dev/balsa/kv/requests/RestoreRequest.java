@@ -7,8 +7,8 @@ import java.util.OptionalLong;
  * The last command in the log of a member that was restored, recovered, or imported. It drops the
  * alarms, tokens, and member attributes of the former cluster, and resets the time to live of all
  * leases. It also raises the revision and compacts the history there. The auth revision becomes
- * {@link #revisionAfter} when the first leader starts its term. The response is a {@link
- * dev.balsa.kv.responses.RevisionResponse}.
+ * {@link #revisionAfter} when the first leader starts its term. The response is a {@code
+ * RevisionResponse}.
  *
  * @param revisionBump the least amount to add to the revision, at most {@value #REVISION_BUMP_MAX}.
  *     The revision is raised like the auth revision if that adds more, or if the amount is empty. 0

@@ -7,7 +7,7 @@ import java.util.Arrays;
  * Takes the first unclaimed element of a queue: the lowest key under a prefix that has no {@link
  * #marker}. The element is chosen when the command is applied, so concurrent consumers never
  * conflict or retry. This request is not part of etcd's API, but it writes ordinary keys. The
- * response is a {@link dev.balsa.kv.responses.RangeResponse} that contains the element, if any.
+ * response is a {@code RangeResponse} that contains the element, if any.
  *
  * <p>Without a lease, the element is deleted. With a lease, it remains, and a marker is attached to
  * the lease. The element is also rewritten, so its version tracks the number of deliveries.

@@ -3,7 +3,7 @@ package dev.balsa.kv.requests;
 /**
  * Advances log time to at least {@code fromMillis + elapsedMillis} and expires the leases and
  * tokens that are due. A tick that is duplicated, or arrives after those of a later leader,
- * therefore never counts time twice. The response is a {@link dev.balsa.kv.responses.TickResponse}.
+ * therefore never counts time twice. The response is a {@code TickResponse}.
  *
  * @param fromMillis a log time that the proposer has observed. The tick may count time from before
  *     a renewal at this log time or later

@@ -1,9 +1,7 @@
 package dev.balsa.kv.responses;
 
-import dev.balsa.kv.requests.AddRequest;
-
 /**
- * The response to {@link AddRequest}.
+ * The response to {@link dev.balsa.kv.requests.AddRequest}.
  *
  * @param revision the revision of the write
  * @param sum the new value

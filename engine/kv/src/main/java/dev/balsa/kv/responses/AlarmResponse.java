@@ -1,11 +1,10 @@
 package dev.balsa.kv.responses;
 
 import dev.balsa.kv.requests.Alarm;
-import dev.balsa.kv.requests.AlarmRequest;
 import java.util.List;
 
 /**
- * The response to {@link AlarmRequest}.
+ * The response to {@link dev.balsa.kv.requests.AlarmRequest}.
  *
  * @param revision the store's revision after the request
  * @param alarms the alarms that were listed, raised or cleared

@@ -1,8 +1,6 @@
 package dev.balsa.kv.responses;
 
-import dev.balsa.kv.requests.ControlRequest;
-
-/** The response to a {@link ControlRequest}. */
+/** The response to a {@link dev.balsa.kv.requests.ControlRequest}. */
 public sealed interface ControlResponse extends Response
     permits RevisionResponse, LeaseGrantResponse, LeaseRenewResponse, TickResponse, AlarmResponse {
   /** Returns the store's revision after the request. */

@@ -1,11 +1,10 @@
 package dev.balsa.kv.responses;
 
-import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
 import java.util.List;
 
 /**
- * The response to {@link DeleteRangeRequest}.
+ * The response to {@link dev.balsa.kv.requests.DeleteRangeRequest}.
  *
  * @param revision the revision of the deletion, or the store's revision if no key matched
  * @param deleted the number of deleted keys

@@ -1,9 +1,7 @@
 package dev.balsa.kv.responses;
 
-import dev.balsa.kv.requests.LeaseGrantRequest;
-
 /**
- * The response to {@link LeaseGrantRequest}.
+ * The response to {@link dev.balsa.kv.requests.LeaseGrantRequest}.
  *
  * @param revision the store's revision after the request
  * @param id the lease ID; never 0

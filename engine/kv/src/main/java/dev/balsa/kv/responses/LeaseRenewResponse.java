@@ -1,10 +1,9 @@
 package dev.balsa.kv.responses;
 
-import dev.balsa.kv.requests.LeaseRenewRequest;
 import java.util.List;
 
 /**
- * The response to {@link LeaseRenewRequest}.
+ * The response to {@link dev.balsa.kv.requests.LeaseRenewRequest}.
  *
  * @param revision the store's revision after the request
  * @param ttlSeconds the time to live of each requested lease, or 0 if the lease does not exist

@@ -1,11 +1,10 @@
 package dev.balsa.kv.responses;
 
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.requests.PutRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The response to {@link PutRequest}.
+ * The response to {@link dev.balsa.kv.requests.PutRequest}.
  *
  * @param revision the revision of the write
  * @param prevKv the previous pair, if it was requested and existed

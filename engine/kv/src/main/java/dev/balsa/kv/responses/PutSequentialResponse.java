@@ -1,10 +1,9 @@
 package dev.balsa.kv.responses;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.requests.PutSequentialRequest;
 
 /**
- * The response to {@link PutSequentialRequest}.
+ * The response to {@link dev.balsa.kv.requests.PutSequentialRequest}.
  *
  * @param revision the revision of the write
  * @param key the key that was written

@@ -1,11 +1,10 @@
 package dev.balsa.kv.responses;
 
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.requests.RangeRequest;
 import java.util.List;
 
 /**
- * The response to {@link RangeRequest}.
+ * The response to {@link dev.balsa.kv.requests.RangeRequest}.
  *
  * @param revision the store's revision
  * @param kvs the pairs, in the requested order

@@ -1,9 +1,8 @@
 package dev.balsa.kv.responses;
 
 import dev.balsa.kv.requests.KvException;
-import dev.balsa.kv.requests.Request;
 
-/** The response to a {@link Request}. */
+/** The response to a {@link dev.balsa.kv.requests.Request}. */
 public sealed interface Response permits ResponseOp, ControlResponse, ErrorResponse {
   /**
    * Casts this response to the expected type.

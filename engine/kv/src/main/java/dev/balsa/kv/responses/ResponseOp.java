@@ -1,8 +1,9 @@
 package dev.balsa.kv.responses;
 
-import dev.balsa.kv.requests.RequestOp;
-
-/** The response to a {@link RequestOp}, equivalent to etcd's {@code ResponseOp}. */
+/**
+ * The response to a {@link dev.balsa.kv.requests.RequestOp}, equivalent to etcd's {@code
+ * ResponseOp}.
+ */
 public sealed interface ResponseOp extends Response
     permits PutResponse,
         RangeResponse,

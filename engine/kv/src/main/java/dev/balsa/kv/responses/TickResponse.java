@@ -1,10 +1,9 @@
 package dev.balsa.kv.responses;
 
-import dev.balsa.kv.requests.TickRequest;
 import java.util.List;
 
 /**
- * The response to {@link TickRequest}.
+ * The response to {@link dev.balsa.kv.requests.TickRequest}.
  *
  * @param revision the store's revision after the request
  * @param expired the IDs of the leases that expired, in order of expiration

@@ -1,10 +1,9 @@
 package dev.balsa.kv.responses;
 
-import dev.balsa.kv.requests.TxnRequest;
 import java.util.List;
 
 /**
- * The response to {@link TxnRequest}.
+ * The response to {@link dev.balsa.kv.requests.TxnRequest}.
  *
  * @param revision the revision of the writes, or the store's revision if there were none
  * @param succeeded whether all conditions held

@@ -2,7 +2,6 @@ package dev.balsa.kv.table;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.log.files.CorruptFileException;
-import dev.balsa.log.files.DeletedFileException;
 import dev.balsa.log.files.StateFiles;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -14,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * or a cumulative weight. Thread-safe.
  *
  * <p>Every byte is verified before it is used. Methods of a table and of its cursors that read
- * throw {@link CorruptFileException}, {@link DeletedFileException} or {@link WouldBlockException}.
+ * throw {@link CorruptFileException}, {@link dev.balsa.log.files.DeletedFileException} or {@link
+ * WouldBlockException}.
  */
 public final class Table {
   private final TableName name;

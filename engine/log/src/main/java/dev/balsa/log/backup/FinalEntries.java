@@ -65,7 +65,7 @@ final class FinalEntries {
 
   private void note(LogItem item) {
     switch (item) {
-      case LogItem.Gap gap -> hasGap = true;
+      case LogItem.Gap ignored -> hasGap = true;
       case LogItem.SegmentStart segment ->
           hasGap |= !conflicts && segment.firstIndex() > lastIndex + 1;
       case LogItem.StartMoved moved when moved.resets() -> restartAt(moved.start());

@@ -1,9 +1,7 @@
 package dev.balsa.log.directory;
 
 import dev.balsa.core.ClusterLevel;
-import dev.balsa.core.Configuration;
 import dev.balsa.core.Configuration.Address;
-import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.RecordedLevel;
@@ -221,7 +219,8 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
   /**
    * Stores the members and addresses configured for this start. Thread-safe.
    *
-   * @param members at most {@link Configuration#VOTERS_MAX} members, in ascending order
+   * @param members at most {@link dev.balsa.core.Configuration#VOTERS_MAX} members, in ascending
+   *     order
    * @throws IOException if an I/O error occurs
    */
   public void startedWith(List<Address> members) throws IOException {
@@ -311,7 +310,7 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
    * time in milliseconds, and a single voter generates the ID of its cluster.
    *
    * @param settings the log settings; the owner is replaced by this directory's ID
-   * @throws CorruptLogException see {@link SegmentedLog#open}
+   * @throws dev.balsa.log.CorruptLogException see {@link SegmentedLog#open}
    * @throws IOException see {@link SegmentedLog#open}
    */
   public SegmentedLog openLog(LogSettings settings) throws IOException {

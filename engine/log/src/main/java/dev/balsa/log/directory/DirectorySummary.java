@@ -7,7 +7,6 @@ import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
 import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
@@ -58,7 +57,7 @@ public record DirectorySummary(
    * @param highestLevel the highest cluster level that the build supports
    * @throws DataDirectoryException if the directory contains no member data, or for the other
    *     reasons of {@link DataDirectory#open}
-   * @throws CorruptLogException if the log or a state file is corrupt
+   * @throws dev.balsa.log.CorruptLogException if the log or a state file is corrupt
    * @throws IOException if a file cannot be read
    */
   public static DirectorySummary at(Path directory, long clusterId, long memberId, int highestLevel)
@@ -163,7 +162,7 @@ public record DirectorySummary(
           begin(segment.start(), false);
         }
         case LogItem.HardStateChanged changed -> hardState = changed.hardState();
-        case LogItem.StartMoved startMoved -> begin(startMoved.start(), startMoved.resets());
+        case LogItem.StartMoved moved -> begin(moved.start(), moved.resets());
         case LogItem.EntryAppended appended -> {
           long index = appended.entry().index();
           configurations.removeIf(each -> each.index() >= index);
@@ -180,10 +179,10 @@ public record DirectorySummary(
           }
         }
         case LogItem.Corruption found -> corruption = corruption == null ? found : corruption;
-        case LogItem.UnusableSnapshot useless -> {}
-        case LogItem.SegmentEnd end -> {}
-        case LogItem.TornTail torn -> {}
-        case LogItem.Gap gap -> {}
+        case LogItem.UnusableSnapshot ignored -> {}
+        case LogItem.SegmentEnd ignored -> {}
+        case LogItem.TornTail ignored -> {}
+        case LogItem.Gap ignored -> {}
       }
     }
 

@@ -129,10 +129,10 @@ final class LogListing {
       consumer.accept(
           new LogItem.Gap(SegmentHeader.fileName(lastId), Sectors.position(listedOffset)));
     }
-    CorruptLogException corruptLogException =
+    CorruptLogException startupFailure =
         corrupt ? null : Recovery.validate(segments, replay.start(), snapshots);
     for (CorruptSnapshotException e : snapshots.unusable()) {
-      if (corruptLogException == null || !corruptLogException.file().equals(e.file())) {
+      if (startupFailure == null || !startupFailure.file().equals(e.file())) {
         consumer.accept(new LogItem.UnusableSnapshot(e.file(), e.offset(), e.why()));
       }
     }
@@ -142,8 +142,8 @@ final class LogListing {
           new LogItem.SnapshotFound(
               SnapshotHeader.fileName(newest), 0, newest, snapshots.sizeBytes()));
     }
-    if (corruptLogException != null) {
-      corrupt(corruptLogException);
+    if (startupFailure != null) {
+      corrupt(startupFailure);
     }
   }
 

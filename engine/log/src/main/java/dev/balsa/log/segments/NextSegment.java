@@ -73,9 +73,9 @@ public final class NextSegment {
     if (!needsPreallocation()) {
       return false;
     }
-    NewSegment newSegment;
+    NewSegment pending;
     try {
-      newSegment = fill(CHUNK_BYTES);
+      pending = fill(CHUNK_BYTES);
     } catch (DiskFullException full) {
       segment = null;
       isDiskFull = true;
@@ -84,7 +84,7 @@ public final class NextSegment {
       failure = e;
       throw e;
     }
-    sync(newSegment);
+    sync(pending);
     return true;
   }
 
@@ -162,15 +162,15 @@ public final class NextSegment {
     }
     wantedId = id;
     isDiskFull = true;
-    NewSegment newSegment;
+    NewSegment pending;
     try {
-      newSegment = fill(settings.segmentBytes());
+      pending = fill(settings.segmentBytes());
     } catch (DiskFullException full) {
       segment = null;
       throw full;
     }
     isDiskFull = false;
-    sync(newSegment);
+    sync(pending);
   }
 
   /** Records that another file of this size did not fit. */
@@ -185,21 +185,21 @@ public final class NextSegment {
 
   /** Returns the space that the segment already occupies. */
   int allocatedBytes() {
-    NewSegment newSegment = segment;
-    return newSegment == null ? 0 : newSegment.filledBytes();
+    NewSegment pending = segment;
+    return pending == null ? 0 : pending.filledBytes();
   }
 
   /** Removes and returns the ready file. Must be called after {@link #finish}. */
   synchronized Disk.File take(long id) throws IOException {
     rejectIfFailed();
-    NewSegment newSegment = segment;
-    if (newSegment == null || !isReady || newSegment.id() != id) {
+    NewSegment pending = segment;
+    if (pending == null || !isReady || pending.id() != id) {
       throw new IllegalStateException("segment " + id + " is not ready");
     }
     segment = null;
     isReady = false;
     wantedId = 0;
-    return newSegment.file();
+    return pending.file();
   }
 
   /** Closes the file, which is deleted at the next start. */
@@ -211,17 +211,17 @@ public final class NextSegment {
   }
 
   private NewSegment fill(long bytes) throws IOException {
-    NewSegment newSegment = segment;
-    if (newSegment == null) {
+    NewSegment pending = segment;
+    if (pending == null) {
       long id = wantedId;
-      newSegment =
+      pending =
           spares.reuseAs(SegmentHeader.newFileName(id))
               ? NewSegment.used(disk, id, settings.owner(), settings.segmentBytes())
               : NewSegment.create(disk, id, settings.owner(), settings.segmentBytes());
-      segment = newSegment;
+      segment = pending;
     }
-    newSegment.fill(bytes);
-    return newSegment;
+    pending.fill(bytes);
+    return pending;
   }
 
   /** The file's contents are unknown after a failed sync. */

@@ -116,14 +116,14 @@ public final class Scrub implements AutoCloseable {
 
   private int readSegment(int bytesMax) throws IOException {
     Disk.File file = Objects.requireNonNull(segment);
-    SealedScan sealedScan = Objects.requireNonNull(scan);
+    SealedScan inProgress = Objects.requireNonNull(scan);
     int length = (int) Math.min(bytesMax, segmentBytes - segmentAt);
     ByteBuffer piece = ByteBuffer.wrap(buffer, 0, length);
     int read = Math.max(file.read(segmentAt, piece), 0);
-    sealedScan.add(piece.flip());
+    inProgress.add(piece.flip());
     segmentAt += read;
     if (read == 0 || segmentAt == segmentBytes) {
-      SegmentImage whole = sealedScan.isIntact() ? null : SegmentImage.of(file);
+      SegmentImage whole = inProgress.isIntact() ? null : SegmentImage.of(file);
       close();
       if (whole != null && segmentId >= durable.neededSegmentId()) {
         check(whole);
@@ -212,9 +212,9 @@ public final class Scrub implements AutoCloseable {
 
   /** Determines, as at startup, whether the log requires the corrupt snapshot. */
   private IOException needed(CorruptSnapshotException corruption) {
-    CorruptLogException corruptLogException =
+    CorruptLogException startupFailure =
         new Snapshots.Found(null, 0, null, List.of(corruption)).validate(durable.start());
-    return corruptLogException == null ? corruption : corruptLogException;
+    return startupFailure == null ? corruption : startupFailure;
   }
 
   /**

@@ -1,7 +1,6 @@
 package dev.balsa.log.segments;
 
 import dev.balsa.log.Disk;
-import dev.balsa.log.DiskFullException;
 import dev.balsa.log.Sectors;
 import dev.balsa.log.disk.Checksum;
 import java.io.IOException;
@@ -74,7 +73,8 @@ final class SegmentWriter {
   /**
    * Prepares the next segment except for its header.
    *
-   * @throws DiskFullException if the disk is full; nothing is changed, and the call may be retried
+   * @throws dev.balsa.log.DiskFullException if the disk is full; nothing is changed, and the call
+   *     may be retried
    */
   public void prepare() throws IOException {
     next.finish(header.id() + 1);

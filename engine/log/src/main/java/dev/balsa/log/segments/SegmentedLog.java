@@ -9,7 +9,6 @@ import dev.balsa.log.DiskFullException;
 import dev.balsa.log.FailedLogException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.RecordedLevel;
-import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.snapshots.Snapshots;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -80,7 +79,7 @@ public final class SegmentedLog implements AutoCloseable {
   /**
    * Opens the log on a disk, or creates an empty one, and removes any torn write at its end. The
    * latest complete snapshot is used. If a crash left the log without the snapshot's last entry,
-   * the log starts after the snapshot. Use {@link DataDirectory#openLog} to also detect a deleted
+   * the log starts after the snapshot. Use {@code DataDirectory.openLog} to also detect a deleted
    * log.
    *
    * @throws dev.balsa.log.CorruptLogException if durable data is corrupt, or no snapshot covers the

@@ -1,7 +1,6 @@
 package dev.balsa.log.snapshots;
 
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.files.PinnedFiles;
 import java.io.Closeable;
@@ -54,7 +53,7 @@ public final class SnapshotReader implements Closeable {
    *
    * @return the number of bytes read, which fills the buffer except at the end; 0 past the end
    * @throws IllegalArgumentException if the position is negative
-   * @throws CorruptSnapshotException if a chunk in the range is corrupt
+   * @throws dev.balsa.log.CorruptSnapshotException if a chunk in the range is corrupt
    * @throws IOException if an I/O error occurs
    */
   public int read(long position, ByteBuffer into) throws IOException {
@@ -72,9 +71,10 @@ public final class SnapshotReader implements Closeable {
   }
 
   /**
-   * Returns a stream of the snapshot's content. The stream throws {@link CorruptSnapshotException}
-   * at a corrupt chunk, or at the end if the overall checksum does not match, so the content must
-   * not be trusted until the end of the stream is reached.
+   * Returns a stream of the snapshot's content. The stream throws {@link
+   * dev.balsa.log.CorruptSnapshotException} at a corrupt chunk, or at the end if the overall
+   * checksum does not match, so the content must not be trusted until the end of the stream is
+   * reached.
    */
   public InputStream content() {
     return content(scan);

@@ -2,7 +2,6 @@ package dev.balsa.log.snapshots;
 
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.CorruptSnapshotException;
-import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.files.FileList;
 import java.io.Closeable;
@@ -55,7 +54,8 @@ public final class SnapshotReceiver implements Closeable {
    * @throws IllegalArgumentException if the offset is wrong or the bytes extend past the end of the
    *     file
    * @throws CorruptSnapshotException if the bytes are the start of a different snapshot
-   * @throws DiskFullException if the disk is full; the snapshot is aborted and its file deleted
+   * @throws dev.balsa.log.DiskFullException if the disk is full; the snapshot is aborted and its
+   *     file deleted
    * @throws IOException if an I/O error occurs or the receiver is closed
    */
   public void write(long at, ByteBuffer bytes) throws IOException {

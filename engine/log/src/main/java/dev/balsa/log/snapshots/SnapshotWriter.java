@@ -1,8 +1,6 @@
 package dev.balsa.log.snapshots;
 
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.CorruptSnapshotException;
-import dev.balsa.log.DiskFullException;
 import dev.balsa.log.disk.Checksum;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -48,7 +46,8 @@ public final class SnapshotWriter extends OutputStream {
   /**
    * Writes the next bytes of the content.
    *
-   * @throws DiskFullException if the disk is full; the snapshot is aborted and its file deleted
+   * @throws dev.balsa.log.DiskFullException if the disk is full; the snapshot is aborted and its
+   *     file deleted
    * @throws IOException if an I/O error occurs or the writer is closed
    */
   @Override
@@ -82,8 +81,9 @@ public final class SnapshotWriter extends OutputStream {
    * Syncs and verifies the snapshot, and replaces older snapshots with it. If a newer snapshot
    * exists, this one is deleted instead.
    *
-   * @throws DiskFullException see {@link #write(byte[], int, int)}
-   * @throws CorruptSnapshotException if verification fails; the snapshot does not take effect
+   * @throws dev.balsa.log.DiskFullException see {@link #write(byte[], int, int)}
+   * @throws dev.balsa.log.CorruptSnapshotException if verification fails; the snapshot does not
+   *     take effect
    * @throws dev.balsa.log.ReadBackException if the file cannot be read to verify it
    * @throws IOException if another I/O error occurs; the snapshot may or may not be present after a
    *     restart

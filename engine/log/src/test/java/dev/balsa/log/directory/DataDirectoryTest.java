@@ -138,7 +138,7 @@ class DataDirectoryTest {
         .isEqualTo(new Problem.IdentityMissing("0000000001.segment"));
   }
 
-  /** E1 and rule D4: a member that has voted never restarts with term 0. */
+  /** Rule D4: a member that has voted never restarts with term 0. */
   @Test
   void rejectsIdentityWithoutLog() throws IOException {
     try (DataDirectory data = open(temporary);

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Regression tests for known bugs in other systems (B, from the project's list) and in Balsa's
- * predecessor (E).
+ * Regression tests for known bugs in other systems and in Balsa's predecessor. A prefix such as
+ * {@code b13} is the bug's number in docs/internals/stories.md.
  */
 class KnownBugsTest {
   private static final LogSettings SETTINGS = Workload.SETTINGS;

@@ -203,7 +203,8 @@ final class ChainVerifier extends X509ExtendedTrustManager {
               .filter(each -> !below.contains(each))
               .toList();
       for (X509Certificate issuer : issuers) {
-        if (++issuersTried > ISSUERS_TRIED_MAX || !isSignedBy(issued, issuer)) {
+        issuersTried++;
+        if (issuersTried > ISSUERS_TRIED_MAX || !isSignedBy(issued, issuer)) {
           continue;
         }
         try {
@@ -320,7 +321,7 @@ final class ChainVerifier extends X509ExtendedTrustManager {
       case RSAPublicKey key ->
           !key.getAlgorithm().equals(PSS) && key.getModulus().bitLength() >= RSA_BITS_MIN;
       case EdECPublicKey key -> key.getParams().getName().equals("Ed25519");
-      case ECPublicKey key -> true;
+      case ECPublicKey ignored -> true;
       default -> false;
     };
   }

@@ -46,11 +46,11 @@ final class ConsensusCodec {
   static long measure(Message message) {
     return CONSENSUS_BYTES
         + switch (message) {
-          case PreVote m -> 2 * 8;
-          case PreVoteResponse m -> 8 + 1 + 8 + 4;
-          case RequestVote m -> 2 * 8 + 1;
-          case TimeoutNow m -> 0;
-          case RequestVoteResponse m -> 1;
+          case PreVote ignored -> 2 * 8;
+          case PreVoteResponse ignored -> 8 + 1 + 8 + 4;
+          case RequestVote ignored -> 2 * 8 + 1;
+          case TimeoutNow ignored -> 0;
+          case RequestVoteResponse ignored -> 1;
           case AppendEntries m -> {
             long sum = 6 * 8 + 4;
             for (Entry entry : m.entries()) {
@@ -58,7 +58,7 @@ final class ConsensusCodec {
             }
             yield sum;
           }
-          case AppendEntriesResponse m -> 5 * 8 + 1 + 2 * 4;
+          case AppendEntriesResponse ignored -> 5 * 8 + 1 + 2 * 4;
         };
   }
 
@@ -83,7 +83,7 @@ final class ConsensusCodec {
         out.writeLong(m.lastLogTerm());
         out.writeBoolean(m.byTransfer());
       }
-      case TimeoutNow m -> {}
+      case TimeoutNow ignored -> {}
       case RequestVoteResponse m -> out.writeBoolean(m.granted());
       case AppendEntries m -> encode(m, out);
       case AppendEntriesResponse m -> {
@@ -124,13 +124,13 @@ final class ConsensusCodec {
 
   private static int kind(Message message, int level) {
     return switch (message) {
-      case PreVote m -> PRE_VOTE;
-      case PreVoteResponse m -> PRE_VOTE_RESPONSE;
-      case RequestVote m -> REQUEST_VOTE;
-      case RequestVoteResponse m -> REQUEST_VOTE_RESPONSE;
-      case AppendEntries m -> appendEntriesKind(level);
-      case AppendEntriesResponse m -> APPEND_ENTRIES_RESPONSE;
-      case TimeoutNow m -> TIMEOUT_NOW;
+      case PreVote ignored -> PRE_VOTE;
+      case PreVoteResponse ignored -> PRE_VOTE_RESPONSE;
+      case RequestVote ignored -> REQUEST_VOTE;
+      case RequestVoteResponse ignored -> REQUEST_VOTE_RESPONSE;
+      case AppendEntries ignored -> appendEntriesKind(level);
+      case AppendEntriesResponse ignored -> APPEND_ENTRIES_RESPONSE;
+      case TimeoutNow ignored -> TIMEOUT_NOW;
     };
   }
 

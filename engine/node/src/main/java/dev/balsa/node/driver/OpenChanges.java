@@ -229,10 +229,13 @@ final class OpenChanges {
 
   private void complete(long nowNanos, String reason) {
     List<MemberChange> finished = new ArrayList<>();
-    byIndex
-        .values()
-        .removeIf(change ->
-            change.request().deadlineNanos() <= nowNanos && finished.add(change.request()));
+    for (var changes = byIndex.values().iterator(); changes.hasNext(); ) {
+      MemberChange request = changes.next().request();
+      if (request.deadlineNanos() <= nowNanos) {
+        changes.remove();
+        finished.add(request);
+      }
+    }
     if (!finished.isEmpty()) {
       toApplier.add(new ApplierMessage.Failed(finished, new Unknown(reason)));
     }

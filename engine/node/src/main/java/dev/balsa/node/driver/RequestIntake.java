@@ -150,9 +150,10 @@ final class RequestIntake {
       Consistency consistency, Supplier<T> query) {
     LongFunction<ReadResult<T>> reader = stale -> new ReadResult<>(query.get(), stale);
     return switch (consistency) {
-      case Consistency.Linearizable all -> submitRead(mailboxes.consensus(), consistency, reader);
-      case Consistency.Bounded bounded -> submitRead(mailboxes.applier(), consistency, reader);
-      case Consistency.Local local -> submitRead(mailboxes.applier(), consistency, reader);
+      case Consistency.Linearizable ignored ->
+          submitRead(mailboxes.consensus(), consistency, reader);
+      case Consistency.Bounded ignored -> submitRead(mailboxes.applier(), consistency, reader);
+      case Consistency.Local ignored -> submitRead(mailboxes.applier(), consistency, reader);
     };
   }
 

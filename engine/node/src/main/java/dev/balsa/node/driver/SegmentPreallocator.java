@@ -28,7 +28,9 @@ final class SegmentPreallocator implements Agent {
   @Override
   public int doWork() {
     try {
-      return (old.step() ? 1 : 0) + (next.preallocateChunk() ? 1 : 0);
+      boolean oldAdvanced = old.step();
+      boolean nextAdvanced = next.preallocateChunk();
+      return (oldAdvanced ? 1 : 0) + (nextAdvanced ? 1 : 0);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write a log segment: " + e.getMessage(), e);
     }

@@ -29,19 +29,19 @@ final class StalenessTracker {
   /** Returns whether the state is fresh enough for the given consistency level. */
   boolean suffices(Consistency consistency, long nowNanos) {
     return switch (consistency) {
-      case Consistency.Local local -> true;
+      case Consistency.Local ignored -> true;
       case Consistency.Bounded bounded ->
           known && nowNanos - asOfNanos <= bounded.maxStalenessMillis() * NANOS_PER_MILLI;
-      case Consistency.Linearizable never -> false;
+      case Consistency.Linearizable ignored -> false;
     };
   }
 
   /** Returns the value for {@link ReadResult#staleMillis}, rounded up. */
   long staleMillis(Query<?> query, long nowNanos) {
     return switch (query.consistency()) {
-      case Consistency.Linearizable fresh -> 0;
-      case Consistency.Local local -> staleMillis(nowNanos);
-      case Consistency.Bounded bounded -> staleMillis(nowNanos);
+      case Consistency.Linearizable ignored -> 0;
+      case Consistency.Local ignored -> staleMillis(nowNanos);
+      case Consistency.Bounded ignored -> staleMillis(nowNanos);
     };
   }
 

@@ -6,8 +6,6 @@ import dev.balsa.node.NanoClock;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.NotDone.Reason;
-import dev.balsa.node.RequestException.Unknown;
-import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.turns.NodeRequest;
 import dev.balsa.node.turns.Quota;
 import java.util.ArrayDeque;
@@ -26,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The session opens with the first command and is kept alive while this process runs. It can
  * still expire if the cluster receives none of its commands for {@link
  * SessionLimits#timeoutMillis()} or has too many sessions. Commands that may have been applied then
- * fail with {@link Unknown}, because a new session cannot determine their outcome. All other
- * commands continue in a new session.
+ * fail with {@link dev.balsa.node.RequestException.Unknown}, because a new session cannot determine
+ * their outcome. All other commands continue in a new session.
  *
- * <p>Thread-safe. Futures complete on one of the node's threads, as with {@link RaftNode}, or on
+ * <p>Thread-safe. Futures complete on one of the node's threads, as with {@code RaftNode}, or on
  * the {@code balsa-<member>-session} thread, so dependent actions should be short.
  */
 public final class ClientSession implements AutoCloseable {
@@ -110,9 +108,10 @@ public final class ClientSession implements AutoCloseable {
    * NodeLimits.Queues#proposalBytesMax()}.
    *
    * @return a future that completes with the state machine's result. It fails with {@link NotDone}
-   *     if the command was not and never will be applied, or with {@link Unknown} if the outcome is
-   *     unknown, or if the response was lost and the result was {@linkplain
-   *     dev.balsa.node.StateMachine#isResultDiscardable discarded}
+   *     if the command was not and never will be applied, or with {@link
+   *     dev.balsa.node.RequestException.Unknown} if the outcome is unknown, or if the response was
+   *     lost and the result was {@linkplain dev.balsa.node.StateMachine#isResultDiscardable
+   *     discarded}
    */
   public CompletableFuture<Bytes> propose(Bytes command) {
     return propose(command, payload -> {});

@@ -158,7 +158,8 @@ public sealed interface SessionCommand {
     int varints = kind == 6 ? 4 : 0;
     while (varints > 0 && position < encoded.length()) {
       // The last byte of a varint has no sign bit.
-      varints -= encoded.at(position++) >= 0 ? 1 : 0;
+      varints -= encoded.at(position) >= 0 ? 1 : 0;
+      position++;
     }
     return varints == 0 ? encoded.slice(position, encoded.length()) : null;
   }

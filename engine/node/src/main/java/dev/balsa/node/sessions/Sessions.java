@@ -143,9 +143,9 @@ public final class Sessions implements StateMachine {
     return switch (SessionCommand.decode(command)) {
       case SessionCommand.Plain plain -> machine.classify(plain.command());
       case SessionCommand.Numbered numbered -> machine.classify(numbered.command());
-      case SessionCommand.KeepAlive alive -> CommandClass.PERIODIC;
-      case SessionCommand.Open open -> CommandClass.CONTROL;
-      case SessionCommand.Close close -> CommandClass.CLEANUP;
+      case SessionCommand.KeepAlive ignored -> CommandClass.PERIODIC;
+      case SessionCommand.Open ignored -> CommandClass.CONTROL;
+      case SessionCommand.Close ignored -> CommandClass.CLEANUP;
     };
   }
 

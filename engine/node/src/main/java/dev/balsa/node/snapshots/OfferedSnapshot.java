@@ -1,7 +1,6 @@
 package dev.balsa.node.snapshots;
 
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.FileList;
 import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.files.StateDirectory;
@@ -69,7 +68,7 @@ final class OfferedSnapshot {
    * Fills an empty buffer, which must not extend past the end.
    *
    * @throws IOException if the stream cannot be read or is corrupt
-   * @throws CorruptFileException if a file is corrupt
+   * @throws dev.balsa.log.files.CorruptFileException if a file is corrupt
    */
   void read(long position, ByteBuffer into) throws IOException {
     while (into.hasRemaining()) {

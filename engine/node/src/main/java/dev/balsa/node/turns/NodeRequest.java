@@ -8,7 +8,6 @@ import dev.balsa.node.CommandClass;
 import dev.balsa.node.Consistency;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeLimits;
-import dev.balsa.node.ReadResult;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
@@ -217,7 +216,7 @@ public abstract sealed class NodeRequest<T extends @Nullable Object> extends Com
     /**
      * Creates a read.
      *
-     * @param reader the query, which receives {@link ReadResult#staleMillis}
+     * @param reader the query, which receives {@link dev.balsa.node.ReadResult#staleMillis}
      */
     public Query(
         Consistency consistency,

@@ -138,7 +138,11 @@ public final class UnsyncedEntries {
   @SuppressWarnings("CollectionUndefinedEquality") // A future is equal only to itself.
   private synchronized void remove(long index, CompletableFuture<?> waiter) {
     waiters.computeIfPresent(
-        index, (same, all) -> all.remove(waiter) && all.isEmpty() ? null : all);
+        index,
+        (same, all) -> {
+          all.remove(waiter);
+          return all.isEmpty() ? null : all;
+        });
   }
 
   /** Fails all work that waits, because the node is stopping. */

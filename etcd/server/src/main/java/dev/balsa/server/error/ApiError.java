@@ -8,7 +8,6 @@ import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.DeletedFileException;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestLifecycle.Outcome;
-import dev.balsa.server.transport.HttpExchange;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,7 +16,7 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * An error in the form that etcd's gateway reports. The request's outcome is tracked separately, by
- * the {@link HttpExchange}.
+ * the {@code HttpExchange}.
  *
  * @param code the gRPC status code
  * @param status the corresponding HTTP status
@@ -66,8 +65,8 @@ public record ApiError(
       case ApiException rejected -> rejected.error();
       case KvException rejected -> of(rejected.error());
       case RequestException.NotDone notDone -> of(notDone);
-      case RequestException.Unknown unknown -> timedOut();
-      case TimeoutException late -> timedOut();
+      case RequestException.Unknown ignored -> timedOut();
+      case TimeoutException ignored -> timedOut();
       case CorruptFileException corrupt -> unreadable(corrupt);
       case DeletedFileException deleted -> unreadable(deleted);
       default -> of(INTERNAL, "balsa: internal error: " + failure);
@@ -169,8 +168,8 @@ public record ApiError(
   private Reply reply(String outcome) {
     String json =
         new JsonWriter().text("error", message).text("message", message).number("code", code).end();
-    ApiError apiError = code == UNAUTHENTICATED ? with("WWW-Authenticate", message) : this;
-    return Reply.json(status, json).with(apiError.with(OUTCOME_HEADER, outcome).headers());
+    ApiError withChallenge = code == UNAUTHENTICATED ? with("WWW-Authenticate", message) : this;
+    return Reply.json(status, json).with(withChallenge.with(OUTCOME_HEADER, outcome).headers());
   }
 
   private static HttpResponseStatus status(int code) {

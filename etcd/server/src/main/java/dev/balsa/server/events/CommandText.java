@@ -155,8 +155,8 @@ public final class CommandText {
           describe(write, fields);
         }
       }
-      case RangeRequest read -> {}
-      case ControlRequest control -> {}
+      case RangeRequest ignored -> {}
+      case ControlRequest ignored -> {}
     }
   }
 

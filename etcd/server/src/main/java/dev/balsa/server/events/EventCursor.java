@@ -42,14 +42,14 @@ public final class EventCursor implements AutoCloseable {
    */
   public List<String> fetch(int limit) {
     List<String> lines = new ArrayList<>();
-    CurrentState currentState = beginning;
-    while (currentState != null) {
+    CurrentState resumePoint = beginning;
+    while (resumePoint != null) {
       if (lines.size() >= limit) {
         return lines;
       }
-      if (!append(hub.from(next, currentState.sequence(), limit - lines.size()), lines)) {
-        resumeFrom(currentState, lines);
-        currentState = null;
+      if (!append(hub.from(next, resumePoint.sequence(), limit - lines.size()), lines)) {
+        resumeFrom(resumePoint, lines);
+        resumePoint = null;
       }
     }
     beginning = null;

@@ -188,11 +188,11 @@ public final class EventHub implements NodeObserver {
   private void ended() {
     MemberState last = state;
     if (last != null) {
-      MemberState memberState =
+      MemberState stopped =
           MemberState.stopped(
               member, new HardState(last.term(), last.votedFor()), last.durableIndex());
-      state = memberState;
-      add(Kind.RARE, false, seq -> state(seq, memberState));
+      state = stopped;
+      add(Kind.RARE, false, seq -> state(seq, stopped));
     }
   }
 

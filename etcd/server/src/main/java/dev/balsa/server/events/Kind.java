@@ -18,11 +18,11 @@ enum Kind {
   static Kind of(Effect effect) {
     return switch (effect) {
       case Effect.Send send -> of(send.message());
-      case Effect.ToObserver seen -> RARE;
-      case Effect.Rejected rejected -> RARE;
-      case Effect.ReadLog read -> RARE;
-      case Effect.SendSnapshot send -> RARE;
-      case Effect.RestoreSnapshot restore -> RARE;
+      case Effect.ToObserver ignored -> RARE;
+      case Effect.Rejected ignored -> RARE;
+      case Effect.ReadLog ignored -> RARE;
+      case Effect.SendSnapshot ignored -> RARE;
+      case Effect.RestoreSnapshot ignored -> RARE;
       case Effect.Persist persist -> persist.hardState() != null ? RARE : COMMON;
       default -> COMMON;
     };
@@ -30,7 +30,7 @@ enum Kind {
 
   static Kind of(Message message) {
     return switch (message) {
-      case Message.AppendEntries append -> COMMON;
+      case Message.AppendEntries ignored -> COMMON;
       case Message.AppendEntriesResponse response -> response.success() ? COMMON : RARE;
       default -> RARE;
     };

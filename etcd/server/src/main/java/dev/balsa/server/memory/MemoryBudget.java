@@ -155,7 +155,9 @@ public final class MemoryBudget {
         queue.addLast(reservation);
       }
       account.client.heldByWaiting.add(reservation.use, reservation.bytes);
-      waitingAccounts += account.client.waiting.add(account) ? 1 : 0;
+      if (account.client.waiting.add(account)) {
+        waitingAccounts++;
+      }
       waiting.add(account.client);
     }
     Limit reached = limit < share.capacity() ? Limit.HEAP : Limit.MEMORY;
@@ -275,7 +277,10 @@ public final class MemoryBudget {
     account.client.heldByWaiting.add(reservation.use, -reservation.bytes);
     account.waiting.computeIfPresent(
         reservation.use,
-        (use, queue) -> queue.remove(reservation) && queue.isEmpty() ? null : queue);
+        (use, queue) -> {
+          queue.remove(reservation);
+          return queue.isEmpty() ? null : queue;
+        });
     if (account.waiting.isEmpty()) {
       account.client.waiting.remove(account);
       waitingAccounts--;

@@ -5,7 +5,6 @@ import dev.balsa.etcd.lease.StoredLease;
 import dev.balsa.etcd.rpc.SnapshotResponse;
 import dev.balsa.kv.Lease;
 import dev.balsa.kv.StoreView;
-import dev.balsa.kv.history.History;
 import dev.balsa.log.Sha256;
 import dev.balsa.server.config.Version;
 import dev.balsa.server.migration.bbolt.BboltWriter;
@@ -38,7 +37,7 @@ public final class SnapshotExport implements Iterator<SnapshotResponse> {
    * Computes the file layout, which requires a pass over all key-value pairs but not their values.
    *
    * @param term the member's term, after which a cluster that is restored from the file starts
-   * @param markBytesMax see {@link History#olderPairs}
+   * @param markBytesMax see {@link dev.balsa.kv.history.History#olderPairs}
    * @param isWanted polled throughout; if it returns false, the export stops with a {@link
    *     java.util.concurrent.CancellationException}
    */

@@ -6,7 +6,6 @@ import dev.balsa.kv.Access;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.codec.Origin;
 import dev.balsa.kv.requests.Caller;
-import dev.balsa.kv.requests.KvException;
 import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.limits.ClientAccount;
 import dev.balsa.server.memory.MemoryAccount;
@@ -121,8 +120,8 @@ public abstract class Call extends Exchange {
   }
 
   /**
-   * Throws a {@link KvException} if the call may not read the given view. The token is validated
-   * only against the first view, because a lock call may outlive it.
+   * Throws a {@link dev.balsa.kv.requests.KvException} if the call may not read the given view. The
+   * token is validated only against the first view, because a lock call may outlive it.
    */
   public final void checkAccess(StoreView view) {
     Access access = new Access(view, admitted == null ? caller() : admitted);

@@ -44,8 +44,10 @@ final class Redirects {
   /** Returns whether to redirect a call, and remembers it if so. */
   synchronized boolean shouldRedirect(Attempt attempt) {
     redirected.removeIf(earlier -> attempt.arrivalNanos - earlier.arrivalNanos > MEMORY_NANOS);
-    return redirected.size() < CALLS_MAX
-        && redirected.stream().noneMatch(attempt::repeats)
-        && redirected.add(attempt);
+    if (redirected.size() >= CALLS_MAX || redirected.stream().anyMatch(attempt::repeats)) {
+      return false;
+    }
+    redirected.add(attempt);
+    return true;
   }
 }

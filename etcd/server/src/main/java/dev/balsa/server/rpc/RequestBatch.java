@@ -90,7 +90,9 @@ final class RequestBatch {
     node.read(store::view)
         .whenCompleteAsync(
             (view, failure) -> {
-              if (reads-- == READS_MAX) {
+              boolean wasAtLimit = reads == READS_MAX;
+              reads--;
+              if (wasAtLimit) {
                 readAll();
               }
               // One reader may end the request of another.

@@ -238,10 +238,10 @@ public final class HttpPort implements AutoCloseable {
   }
 
   private static EventLoopGroup group(int threads, String name, boolean epoll) {
-    ThreadFactory threadFactory = new DefaultThreadFactory(name, true);
+    ThreadFactory loopThreads = new DefaultThreadFactory(name, true);
     ThreadFactory factory =
         loop ->
-            threadFactory.newThread(() -> {
+            loopThreads.newThread(() -> {
               BlockingGuard.forbidOnThisThread();
               loop.run();
             });

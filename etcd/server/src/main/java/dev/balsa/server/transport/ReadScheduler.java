@@ -66,7 +66,11 @@ final class ReadScheduler {
   /** Removes a task, unless it has started. */
   void remove(InetAddress address, Runnable task) {
     queues.computeIfPresent(
-        address, (same, tasks) -> tasks.remove(task) && tasks.isEmpty() ? null : tasks);
+        address,
+        (same, tasks) -> {
+          tasks.remove(task);
+          return tasks.isEmpty() ? null : tasks;
+        });
   }
 
   private void schedule() {

@@ -114,17 +114,17 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
   }
 
   @Override
-  public void channelRead(ChannelHandlerContext ctx, Object object) {
+  public void channelRead(ChannelHandlerContext ctx, Object decoded) {
     if (state == State.CLOSED) {
       // A client that reads a stream sends no further requests.
-      ReferenceCountUtil.release(object);
+      ReferenceCountUtil.release(decoded);
       ctx.close();
       return;
     }
     if (unparsed != null) {
-      unparsed.parsed(object);
+      unparsed.parsed(decoded);
     }
-    waiting.add(object);
+    waiting.add(decoded);
     takeWaiting(ctx);
   }
 
@@ -175,16 +175,16 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
         state = State.WAIT;
         break;
       }
-      Object object = waiting.remove();
+      Object decoded = waiting.remove();
       try {
-        if (object instanceof HttpRequest request) {
+        if (decoded instanceof HttpRequest request) {
           begin(ctx, request);
         }
-        if (object instanceof HttpContent content && state != State.CLOSED) {
+        if (decoded instanceof HttpContent content && state != State.CLOSED) {
           onContent(ctx, content);
         }
       } finally {
-        ReferenceCountUtil.release(object);
+        ReferenceCountUtil.release(decoded);
       }
     }
     taking = false;

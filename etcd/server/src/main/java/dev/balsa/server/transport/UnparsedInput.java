@@ -52,11 +52,11 @@ final class UnparsedInput extends ChannelInboundHandlerAdapter {
   }
 
   /** Records an object that the decoder has produced. */
-  void parsed(Object object) {
+  void parsed(Object decoded) {
     long size =
-        (object instanceof HttpRequest head ? headBytes(head) : 0)
-            + (object instanceof HttpContent content ? content.content().readableBytes() : 0L)
-            + (object instanceof WebSocketFrame frame ? frameBytes(frame) : 0);
+        (decoded instanceof HttpRequest head ? headBytes(head) : 0)
+            + (decoded instanceof HttpContent content ? content.content().readableBytes() : 0L)
+            + (decoded instanceof WebSocketFrame frame ? frameBytes(frame) : 0);
     bytes = Math.clamp(bytes - size, 0, remainingBytesMax);
   }
 

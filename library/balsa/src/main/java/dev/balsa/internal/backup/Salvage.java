@@ -13,7 +13,6 @@ import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreSalvage;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.table.TableSettings;
-import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.backup.ImportDirectory;
 import dev.balsa.log.backup.LogBackup;
@@ -95,7 +94,7 @@ public record Salvage(
    * Reads a backup or the directory of a stopped member, without modifying it.
    *
    * @param target receives the tables of the new store
-   * @throws CorruptLogException if nothing can be salvaged
+   * @throws dev.balsa.log.CorruptLogException if nothing can be salvaged
    * @throws UnsupportedFormatException if the data needs a newer build
    * @throws IllegalArgumentException if the directory has no data
    * @throws IOException if the log or the snapshot cannot be read, a table cannot be opened, or the

@@ -46,8 +46,8 @@ public final class IdBlocks implements IdGenerator {
   }
 
   private void fetch(Block used) {
-    ContentionBackoff.Permit turn = requests.turn(key);
-    try (turn) {
+    ContentionBackoff.Permit permit = requests.turn(key);
+    try (permit) {
       if (block.get().end() != used.end()) {
         return;
       }

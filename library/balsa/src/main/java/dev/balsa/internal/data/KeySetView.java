@@ -44,7 +44,9 @@ final class KeySetView<K, V> extends AbstractSet<K> {
     // The inherited method would compare by equals or by bytes, depending on the sizes.
     boolean isChanged = false;
     for (Object candidate : candidates) {
-      isChanged |= candidate != null && remove(candidate);
+      if (candidate != null && remove(candidate)) {
+        isChanged = true;
+      }
     }
     return isChanged;
   }

@@ -1,7 +1,6 @@
 package dev.balsa.internal.locks;
 
 import dev.balsa.exception.RejectedException;
-import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.internal.threads.Uninterruptibly;
@@ -16,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call that waits for its turn in a {@link WaitQueue}. A waiter whose key is lost joins the
+ * One call that waits to be admitted by a {@link WaitQueue}. A waiter whose key is lost joins the
  * queue again. Unless the call returns a hold, its key is deleted. Confined to the calling thread.
  */
 final class Acquisition {
@@ -53,7 +52,8 @@ final class Acquisition {
    * Waits for the hold.
    *
    * @return the hold, or null if the deadline passes
-   * @throws RequestFailedException if the cluster does not respond in time, or the instance stops
+   * @throws dev.balsa.exception.RequestFailedException if the cluster does not respond in time, or
+   *     the instance stops
    */
   @Nullable LeasedKey await() throws InterruptedException {
     try {
@@ -148,26 +148,26 @@ final class Acquisition {
    */
   private boolean leaveUnlessAdmitted(LeasedKey key) throws InterruptedException {
     Deadline limit = Deadline.after(context.threads(), LEAVE_TIMEOUT);
-    Signal signal = new Signal();
-    KeyValue keyValue = null;
+    Signal queueChanged = new Signal();
+    KeyValue staleOldest = null;
     try {
       while (key.isHeld() && !limit.hasExpired()) {
         KeyValue oldest = queue.oldest();
         if (queue.admits(key)) {
           return true;
         }
-        if (oldest == null || oldest.equals(keyValue)) {
-          signal.await(limit);
+        if (oldest == null || oldest.equals(staleOldest)) {
+          queueChanged.await(limit);
         } else if (mayHaveLeft(key, oldest, limit)) {
           return false;
         } else {
-          keyValue = oldest;
-          queue.addObserver(signal);
+          staleOldest = oldest;
+          queue.addObserver(queueChanged);
         }
       }
       return false;
     } finally {
-      queue.removeObserver(signal);
+      queue.removeObserver(queueChanged);
     }
   }
 

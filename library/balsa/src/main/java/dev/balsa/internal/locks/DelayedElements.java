@@ -2,7 +2,6 @@ package dev.balsa.internal.locks;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
-import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.Requests;
@@ -62,7 +61,7 @@ public record DelayedElements(RecipeContext context, QueueKeys keys) {
   /**
    * Moves all elements that are due.
    *
-   * @throws RequestFailedException if a request fails
+   * @throws dev.balsa.exception.RequestFailedException if a request fails
    */
   public void moveAll() throws InterruptedException {
     Deadline now = Deadline.after(context.threads(), Duration.ZERO);

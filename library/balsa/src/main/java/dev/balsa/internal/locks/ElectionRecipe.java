@@ -166,11 +166,11 @@ public final class ElectionRecipe implements LeaderElection {
             "a listener of " + this,
             () -> leaderIn(observed),
             (each, leader) -> each.accept(leader.map(pair -> pair.value().utf8())));
-    Signal signal = new Signal(reporter::request);
-    observed.addObserver(signal);
+    Signal queueChanged = new Signal(reporter::request);
+    observed.addObserver(queueChanged);
     observed.load();
     callback.whenEnded(() -> {
-      observed.removeObserver(signal);
+      observed.removeObserver(queueChanged);
       observed.close();
     });
     reporter.request();

@@ -1,7 +1,6 @@
 package dev.balsa.internal.locks;
 
 import dev.balsa.exception.RejectedException;
-import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.ApplicationThreads;
@@ -98,7 +97,8 @@ final class GrantedLease {
   /**
    * Waits for the response to a request that refers to this lease.
    *
-   * @throws RequestFailedException if the request fails, or the lease no longer exists
+   * @throws dev.balsa.exception.RequestFailedException if the request fails, or the lease no longer
+   *     exists
    */
   Response use(Supplier<Response> response) {
     try {

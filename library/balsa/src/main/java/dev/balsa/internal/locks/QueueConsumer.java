@@ -177,10 +177,11 @@ public record QueueConsumer(RecipeContext context, QueueKeys keys) {
       }
       return null;
     } finally {
-      if (context
+      IdleConsumers remaining =
+          context
               .idleConsumers()
-              .compute(keys.prefix(), (same, known) -> idle.remove(changed) ? idle : null)
-          == null) {
+              .compute(keys.prefix(), (same, known) -> idle.remove(changed) ? idle : null);
+      if (remaining == null) {
         idle.close();
       }
     }

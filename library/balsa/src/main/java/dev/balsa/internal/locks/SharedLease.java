@@ -2,7 +2,6 @@ package dev.balsa.internal.locks;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
-import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.requests.PendingResult;
 import dev.balsa.internal.requests.Requests;
@@ -64,7 +63,7 @@ public final class SharedLease {
   /**
    * Returns a valid lease, requesting a new one if necessary.
    *
-   * @throws RequestFailedException if the cluster does not respond
+   * @throws dev.balsa.exception.RequestFailedException if the cluster does not respond
    */
   GrantedLease get() {
     GrantedLease present = granted;

@@ -9,11 +9,11 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.Lock;
 
 /**
- * Tracks the locks acquired through the {@link Lock} interface. Methods with a prefix apply to the
- * calling thread, which has one key per lock even if it holds both sides of a read-write lock.
+ * Tracks the locks acquired through the {@link java.util.concurrent.locks.Lock} interface. Methods
+ * with a prefix apply to the calling thread, which has one key per lock even if it holds both sides
+ * of a read-write lock.
  */
 final class ThreadHolds {
   /*

@@ -3,7 +3,6 @@ package dev.balsa.internal.machine;
 import dev.balsa.core.ByteReader;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
-import dev.balsa.core.MalformedBytesException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +31,8 @@ public record MachineCommand(String machine, Bytes command) {
    * Decodes a proposal. The result shares the given bytes.
    *
    * @return the command, or null if the proposal is for the store
-   * @throws MalformedBytesException if the name is truncated or the level is not supported
+   * @throws dev.balsa.core.MalformedBytesException if the name is truncated or the level is not
+   *     supported
    */
   public static @Nullable MachineCommand decode(Bytes encoded) {
     if (!HEADER.matches(encoded)) {

@@ -3,7 +3,6 @@ package dev.balsa.internal.machine;
 import dev.balsa.core.ByteReader;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
-import dev.balsa.core.MalformedBytesException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +31,8 @@ public record SchemaAnnouncement(Subject subject, Bytes schema) {
    * Decodes a proposal. The result does not share the given bytes.
    *
    * @return the announcement, or null if the proposal is of another kind
-   * @throws MalformedBytesException if the announcement is truncated or its level is not supported
+   * @throws dev.balsa.core.MalformedBytesException if the announcement is truncated or its level is
+   *     not supported
    */
   public static @Nullable SchemaAnnouncement decode(Bytes encoded) {
     if (!HEADER.matches(encoded)) {

@@ -2,7 +2,6 @@ package dev.balsa.internal.member;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
 import dev.balsa.Machine;
 import dev.balsa.Member;
@@ -26,7 +25,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** The service provider behind {@link Balsa#builder}. */
+/** The service provider behind {@link dev.balsa.Balsa#builder}. */
 public final class EmbeddedMemberBuilder implements MemberBuilder {
   private static final System.Logger LOG = AsyncLogger.of(EmbeddedMemberBuilder.class);
 

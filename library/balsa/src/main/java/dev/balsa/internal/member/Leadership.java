@@ -41,7 +41,7 @@ public final class Leadership implements NodeObserver {
     switch (event) {
       case NodeEvent.TurnEnded turn -> turned(turn.effects());
       case NodeEvent.Applied applied -> applied(applied.entry());
-      case NodeEvent.Failed failed -> leads(0);
+      case NodeEvent.Failed ignored -> leads(0);
       default -> {}
     }
   }

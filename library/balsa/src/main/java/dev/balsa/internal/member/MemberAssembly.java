@@ -275,18 +275,18 @@ public record MemberAssembly(
 
   public static Kind kind(DataDirectoryException e) {
     return switch (e.problem()) {
-      case Problem.Locked locked -> Kind.DIRECTORY_LOCKED;
-      case Problem.WrongCluster wrong -> Kind.IDENTITY_MISMATCH;
-      case Problem.WrongMember wrong -> Kind.IDENTITY_MISMATCH;
-      case Problem.Fenced fenced -> Kind.FENCED;
-      case Problem.Corrupt corrupt -> Kind.CORRUPT;
-      case Problem.IdentityMissing missing -> Kind.CORRUPT;
-      case Problem.OtherVersion other -> Kind.UNSUPPORTED_FORMAT;
-      case Problem.LogMissing missing -> Kind.CORRUPT;
-      case Problem.Unfinished unfinished -> Kind.DIRECTORY_UNUSABLE;
-      case Problem.Misplaced misplaced -> Kind.DIRECTORY_UNUSABLE;
-      case Problem.Empty empty -> Kind.DIRECTORY_UNUSABLE;
-      case Problem.NotWritable unusable -> Kind.DIRECTORY_UNUSABLE;
+      case Problem.Locked ignored -> Kind.DIRECTORY_LOCKED;
+      case Problem.WrongCluster ignored -> Kind.IDENTITY_MISMATCH;
+      case Problem.WrongMember ignored -> Kind.IDENTITY_MISMATCH;
+      case Problem.Fenced ignored -> Kind.FENCED;
+      case Problem.Corrupt ignored -> Kind.CORRUPT;
+      case Problem.IdentityMissing ignored -> Kind.CORRUPT;
+      case Problem.OtherVersion ignored -> Kind.UNSUPPORTED_FORMAT;
+      case Problem.LogMissing ignored -> Kind.CORRUPT;
+      case Problem.Unfinished ignored -> Kind.DIRECTORY_UNUSABLE;
+      case Problem.Misplaced ignored -> Kind.DIRECTORY_UNUSABLE;
+      case Problem.Empty ignored -> Kind.DIRECTORY_UNUSABLE;
+      case Problem.NotWritable ignored -> Kind.DIRECTORY_UNUSABLE;
     };
   }
 

@@ -3,7 +3,6 @@ package dev.balsa.internal.member;
 import dev.balsa.Machine;
 import dev.balsa.Member;
 import dev.balsa.core.Configuration;
-import dev.balsa.exception.BalsaStartException;
 import dev.balsa.internal.machine.MachineType;
 import dev.balsa.internal.machine.MachineTypes;
 import dev.balsa.internal.requests.KeyLayout;
@@ -272,7 +271,7 @@ public record MemberConfig(
    * Starts the member with the given ID, without waiting for its peers.
    *
    * @throws IllegalArgumentException if there is no such member, or no directory is set
-   * @throws BalsaStartException if the member cannot start
+   * @throws dev.balsa.exception.BalsaStartException if the member cannot start
    */
   public EmbeddedMember start(long member) {
     return EmbeddedMember.start(this, member);

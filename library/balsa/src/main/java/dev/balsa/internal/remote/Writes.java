@@ -1,9 +1,7 @@
 package dev.balsa.internal.remote;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.threads.Deadline;
-import dev.balsa.kv.Commands;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.Response;
 import java.util.concurrent.CompletableFuture;
@@ -11,13 +9,13 @@ import java.util.concurrent.CompletableFuture;
 /** The protocol that applies a client's writes at most once. Confined to the event loop. */
 sealed interface Writes permits SessionWrites, EtcdWrites {
   /**
-   * Sends a write; see {@link Backend#write}.
+   * Sends a write; see {@link dev.balsa.internal.backend.Backend#write}.
    *
-   * @param encoded the result of {@link Commands#encodeRequest} for the request
+   * @param encoded the result of {@link dev.balsa.kv.Commands#encodeRequest} for the request
    */
   CompletableFuture<Response> write(Request request, Bytes encoded, Deadline deadline);
 
-  /** Sends a command to a state machine; see {@link Backend#apply}. */
+  /** Sends a command to a state machine; see {@link dev.balsa.internal.backend.Backend#apply}. */
   CompletableFuture<Bytes> apply(String machine, Bytes command);
 
   /** Asks the cluster to release the client's state, which would otherwise expire. */

@@ -30,7 +30,7 @@ public final class ContentionBackoff {
    * Losers learn of their loss together, and the one nearest to the leader would win each retry. So
    * a call yields briefly after its first losses, and one that has lost more often goes first.
    *
-   * Only fairness depends on this. A call that waits too long proceeds without its turn, so
+   * Only fairness depends on this. A call that waits too long proceeds without the slot, so
    * functions that modify other keys cannot deadlock.
    */
 
@@ -85,23 +85,23 @@ public final class ContentionBackoff {
         isTaken = true;
         return CompletableFuture.completedFuture(this);
       }
-      CompletableFuture<Slot> turn = new CompletableFuture<>();
-      waiting.add(turn);
-      return turn;
+      CompletableFuture<Slot> acquired = new CompletableFuture<>();
+      waiting.add(acquired);
+      return acquired;
     }
 
     /** Cancels a wait. Returns false if the slot was acquired concurrently. */
-    synchronized boolean leave(CompletableFuture<Slot> turn) {
-      return turn.cancel(false);
+    synchronized boolean leave(CompletableFuture<Slot> acquired) {
+      return acquired.cancel(false);
     }
 
     /** Releases the slot to the next waiter. */
     synchronized void next() {
-      CompletableFuture<Slot> turn = waiting.poll();
-      while (turn != null && !turn.complete(this)) {
-        turn = waiting.poll();
+      CompletableFuture<Slot> acquired = waiting.poll();
+      while (acquired != null && !acquired.complete(this)) {
+        acquired = waiting.poll();
       }
-      isTaken = turn != null;
+      isTaken = acquired != null;
     }
   }
 
@@ -155,8 +155,8 @@ public final class ContentionBackoff {
   }
 
   private boolean enter(Slot slot) {
-    CompletableFuture<Slot> turn = slot.enter();
-    return await(turn, WAIT_NANOS_MAX) || !slot.leave(turn);
+    CompletableFuture<Slot> acquired = slot.enter();
+    return await(acquired, WAIT_NANOS_MAX) || !slot.leave(acquired);
   }
 
   /** Waits while this process leaves a key to others. */

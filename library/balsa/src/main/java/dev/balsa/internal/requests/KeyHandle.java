@@ -143,11 +143,11 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
   private boolean modify(
       Function<@Nullable KeyValue, @Nullable RequestOp> decision, @Nullable Duration timeToLive) {
     if (requests instanceof Requests) {
-      // The wait for a turn would come before the check of the first read.
+      // The wait for a permit would come before the check of the first read.
       RetriedCode.check();
     }
     long deadlineNanos = requests.cluster().deadlineNanos();
-    try (ContentionBackoff.Permit turn = requests.turn(key)) {
+    try (ContentionBackoff.Permit permit = requests.turn(key)) {
       KeyValue pair = first(requests.range(RangeRequest.of(key)).await());
       while (true) {
         RequestOp change = decision.apply(pair);
@@ -157,11 +157,11 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
         TxnResponse response = attempt(pair, change, timeToLive);
         if (response.succeeded()) {
           if (change instanceof PutRequest && requests instanceof Requests) {
-            turn.won(key, pair);
+            permit.won(key, pair);
           }
           return true;
         }
-        turn.lost(key);
+        permit.lost(key);
         pair = pair(response);
         requests.cluster().rejectConflictAfter(deadlineNanos, key);
       }

@@ -2,7 +2,6 @@ package dev.balsa.internal.requests;
 
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.Subjects;
-import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.kv.requests.Request;
 import java.util.concurrent.CompletableFuture;
@@ -96,7 +95,7 @@ public final class PendingResult<A, T extends @Nullable Object> {
 
   /**
    * Sends the request. The mapping and the caller's callbacks run on {@link
-   * ApplicationThreads#completions}.
+   * dev.balsa.internal.threads.ApplicationThreads#completions}.
    */
   public CompletableFuture<T> async() {
     precondition.run();

@@ -39,7 +39,7 @@ public final class Requests implements StoreRequests {
   private final Backend backend;
   private final ApplicationThreads threads;
   private final long timeoutNanos;
-  private final ContentionBackoff turns;
+  private final ContentionBackoff backoff;
   private final ExpiryLeases expiryLeases;
   private final Executor workers;
   private final CallbackList<Object> listeners;
@@ -54,7 +54,7 @@ public final class Requests implements StoreRequests {
     this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(backend.requestTimeoutMillis());
     this.workers = new Workers(threads);
     this.listeners = new CallbackList<>(threads);
-    this.turns = new ContentionBackoff(backend);
+    this.backoff = new ContentionBackoff(backend);
     this.expiryLeases = new ExpiryLeases(this);
   }
 
@@ -194,11 +194,11 @@ public final class Requests implements StoreRequests {
 
   @Override
   public ContentionBackoff.Permit turn(Bytes key) {
-    return turns.acquire(key);
+    return backoff.acquire(key);
   }
 
   public ContentionBackoff backoff() {
-    return turns;
+    return backoff;
   }
 
   @Override

@@ -62,9 +62,9 @@ final class CallFailures {
    */
   private static boolean mayHaveEffect(ClientException failure) {
     return switch (failure) {
-      case ClientException.NotDone e -> false;
-      case ClientException.Rejected e -> false;
-      case ClientException.ResponseLost e -> true;
+      case ClientException.NotDone ignored -> false;
+      case ClientException.Rejected ignored -> false;
+      case ClientException.ResponseLost ignored -> true;
       case ClientException.Unknown e ->
           !e.reason().equals("etcdserver: no leader")
               && !e.reason().equals("etcdserver: too many requests");

@@ -1,7 +1,5 @@
 package dev.balsa.spring.boot;
 
-import dev.balsa.Balsa;
-import dev.balsa.BalsaMember;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -9,12 +7,12 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
 /**
- * Auto-configures a {@link Balsa} bean and its integrations.
+ * Auto-configures a {@link dev.balsa.Balsa} bean and its integrations.
  *
  * <ul>
  *   <li>{@code balsa.endpoints} selects a client, which requires {@code dev.balsa:balsa-client}.
  *   <li>{@code balsa.members} or {@code balsa.stateful-set.service-domain} selects an embedded
- *       {@link BalsaMember}.
+ *       {@link dev.balsa.BalsaMember}.
  *   <li>{@code balsa.local=true} selects a single member with a temporary directory, for tests and
  *       development.
  * </ul>

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -139,7 +138,7 @@ public final class EventMerger {
    *
    * @param nowNanos this machine's {@link System#nanoTime}
    * @param nowMillis this machine's wall-clock time
-   * @throws JacksonException if the line is not valid JSON
+   * @throws tools.jackson.core.JacksonException if the line is not valid JSON
    */
   synchronized void take(long member, String line, long nowNanos, long nowMillis) {
     JsonNode json = Recording.JSON.readTree(line);

@@ -32,8 +32,8 @@ final class MutantsOfStorage {
               "D1",
               "scrubbed data not verified",
               LOG + "segments/Scrub.java",
-              "sealedScan.isIntact() ? null : SegmentImage.of(file);",
-              "sealedScan.isIntact() ? null : null;"),
+              "inProgress.isIntact() ? null : SegmentImage.of(file);",
+              "inProgress.isIntact() ? null : null;"),
           usual(
               "M46",
               "checksum not verified",

@@ -155,7 +155,8 @@ public final class BboltReader {
       if (page < 2 || page >= pageCount) {
         throw corrupt("it refers to " + where + " but has only " + pageCount + " pages");
       }
-      if (depth > DEPTH_MAX || ++nodes > pageCount) {
+      nodes++;
+      if (depth > DEPTH_MAX || nodes > pageCount) {
         throw corrupt(where + " is part of a cycle");
       }
       Bytes first = read(page * pageBytes, pageBytes);
