@@ -89,13 +89,8 @@ public final class DiskReserve {
   List<Proposal> takeRetries(List<Proposal> rejected) {
     List<Proposal> retries = new ArrayList<>();
     if (rejected.size() > 1) {
-      for (var remaining = rejected.iterator(); remaining.hasNext(); ) {
-        Proposal each = remaining.next();
-        if (each.batchClass() == null && admits(each.command())) {
-          remaining.remove();
-          retries.add(each);
-        }
-      }
+      WaitingRequests.move(
+          rejected, each -> each.batchClass() == null && admits(each.command()), retries);
       retries.forEach(each -> each.batchWith(stateMachine.classify(each.command())));
     }
     return retries;

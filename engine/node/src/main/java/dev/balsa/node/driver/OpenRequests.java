@@ -493,12 +493,17 @@ public final class OpenRequests {
         .removeIf(open ->
             switch (open) {
               case Proposals(long to, List<@Nullable Proposal> batch) -> {
-                batch.replaceAll(each ->
-                    each != null && which.test(to, each) && commands.add(each) ? null : each);
+                for (int i = 0; i < batch.size(); i++) {
+                  Proposal each = batch.get(i);
+                  if (each != null && which.test(to, each)) {
+                    commands.add(each);
+                    batch.set(i, null);
+                  }
+                }
                 yield remaining(batch).isEmpty();
               }
               case Reads(long to, List<Query<?>> batch) -> {
-                batch.removeIf(each -> which.test(to, each) && reads.add(each));
+                WaitingRequests.move(batch, each -> which.test(to, each), reads);
                 yield batch.isEmpty();
               }
               default -> false;

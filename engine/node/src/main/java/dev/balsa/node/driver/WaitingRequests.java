@@ -85,9 +85,20 @@ final class WaitingRequests {
   /** Removes and returns the matching requests. */
   List<NodeRequest<?>> take(Predicate<NodeRequest<?>> which) {
     List<NodeRequest<?>> taken = new ArrayList<>();
-    proposals.removeIf(each -> which.test(each) && taken.add(each));
-    reads.removeIf(each -> which.test(each) && taken.add(each));
+    move(proposals, which, taken);
+    move(reads, which, taken);
     return taken;
+  }
+
+  /** Moves the matching requests from one list to the end of another, in order. */
+  static <T> void move(List<T> from, Predicate<? super T> which, List<? super T> to) {
+    from.removeIf(each -> {
+      boolean matches = which.test(each);
+      if (matches) {
+        to.add(each);
+      }
+      return matches;
+    });
   }
 
   /** Called when this member's role or the known leader changes. */
@@ -110,7 +121,8 @@ final class WaitingRequests {
 
   /** Returns the time at which to retry rejected requests. */
   long deadlineNanos() {
-    return retryAtNanos == Long.MIN_VALUE || isEmpty() ? Long.MAX_VALUE : retryAtNanos;
+    boolean isRetryScheduled = retryAtNanos != Long.MIN_VALUE;
+    return isRetryScheduled && !isEmpty() ? retryAtNanos : Long.MAX_VALUE;
   }
 
   private boolean isEmpty() {

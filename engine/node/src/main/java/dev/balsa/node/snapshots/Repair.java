@@ -236,7 +236,10 @@ public final class Repair {
     }
     boolean canRebuild = blockedIntervals < INTERVALS_BEFORE_SNAPSHOT;
     for (CorruptFileException each : reported) {
-      canRebuild &= each.evidence() == Evidence.READ_FAILED || files.rebuild(each.name(), others);
+      if (each.evidence() != Evidence.READ_FAILED) {
+        boolean isRebuilding = files.rebuild(each.name(), others);
+        canRebuild &= isRebuilding;
+      }
     }
     sources
         .entrySet()
