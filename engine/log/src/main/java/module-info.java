@@ -26,7 +26,7 @@ module dev.balsa.log {
       dev.balsa,
       dev.balsa.net,
       dev.balsa.node;
-  exports dev.balsa.log.files to
+  exports dev.balsa.log.statefiles to
       dev.balsa,
       dev.balsa.kv,
       dev.balsa.node,

@@ -22,7 +22,7 @@ module dev.balsa.node {
       dev.balsa,
       dev.balsa.simulator,
       dev.balsa.testkit;
-  exports dev.balsa.node.files to
+  exports dev.balsa.node.statefiles to
       dev.balsa,
       dev.balsa.simulator;
   exports dev.balsa.node.sessions to
@@ -34,7 +34,7 @@ module dev.balsa.node {
       dev.balsa,
       dev.balsa.net,
       dev.balsa.simulator;
-  exports dev.balsa.node.turns to
+  exports dev.balsa.node.agents to
       dev.balsa,
       dev.balsa.net,
       dev.balsa.simulator;

@@ -3,9 +3,9 @@ package dev.balsa.cli;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.output.Faq;
 import dev.balsa.core.json.JsonWriter;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.process.PortOwner;
-import dev.balsa.log.disk.FileChecks;
+import dev.balsa.log.disk.StrictFiles;
 import dev.balsa.server.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -266,9 +266,9 @@ final class DoctorCommand implements Callable<Integer> {
 
   private Path existing() throws IOException {
     Path path = directory.toAbsolutePath().normalize();
-    while (!FileChecks.isDirectory(path)) {
+    while (!StrictFiles.isDirectory(path)) {
       Path parent = path.getParent();
-      if (parent == null || FileChecks.exists(path)) {
+      if (parent == null || StrictFiles.exists(path)) {
         throw new IOException(path + " is not a directory");
       }
       path = parent;

@@ -1,6 +1,6 @@
 package dev.balsa.cli;
 
-import dev.balsa.log.disk.FileChecks;
+import dev.balsa.log.disk.StrictFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,7 +37,7 @@ final class RunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    if (!FileChecks.exists(file) || FileChecks.isDirectory(file)) {
+    if (!StrictFiles.exists(file) || StrictFiles.isDirectory(file)) {
       throw new IllegalArgumentException("There is no file " + file.toAbsolutePath());
     }
     throw new IllegalArgumentException(

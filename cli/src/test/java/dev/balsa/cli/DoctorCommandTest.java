@@ -2,7 +2,7 @@ package dev.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -41,7 +41,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void lc01ReportsReady() throws IOException {
+  void reportsReady() throws IOException {
     Run run = doctor(directory, BASE_PORT);
     assertThat(run.code()).as(run.out()).isZero();
     assertThat(run.out())

@@ -21,7 +21,7 @@ class ExitCodeTest {
   }
 
   @Test
-  void lc54EveryErrorRefersToBundledFaqSection() throws Exception {
+  void everyErrorRefersToBundledFaqSection() throws Exception {
     assertThat(Faq.sections().keySet()).isNotEmpty();
     for (Faq faq : Faq.values()) {
       assertThat(Faq.sections()).containsKey(faq.anchor());

@@ -69,7 +69,7 @@ class KeyCommandsTest {
   }
 
   @Test
-  void lc35SerializableReadReportsStaleness() {
+  void serializableReadReportsStaleness() {
     fixture.run("set", "old", "v");
     Run run = fixture.run("get", "--serializable", "old");
     assertThat(run.code()).isZero();

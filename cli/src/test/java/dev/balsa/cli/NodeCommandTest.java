@@ -3,8 +3,8 @@ package dev.balsa.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.lab.mirror.DirectorySettings;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.DirectorySettings;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ class NodeCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"0", "4", "-1"})
-  void lc08UnknownNodeExitsWith2AndCreatesNothing(String number) {
+  void unknownNodeExitsWith2AndCreatesNothing(String number) {
     assertThat(Run.of("node", "--node", number, "--dir=" + directory).code()).isEqualTo(2);
     assertThat(directory).isEmptyDirectory();
   }

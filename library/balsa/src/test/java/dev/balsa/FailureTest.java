@@ -31,7 +31,7 @@ class FailureTest {
   @TempDir Path root;
 
   @Test
-  void r12TwoConcurrentWritersBothComplete() throws Exception {
+  void twoConcurrentWritersBothComplete() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(root)) {
       for (int round = 0; round < 20; round++) {
         CompletableFuture<?> one = members.get(1).value("one", Integer.class).setAsync(round);
@@ -62,7 +62,7 @@ class FailureTest {
   }
 
   @Test
-  void r13WritesFailWithoutLeader() throws Exception {
+  void writesFailWithoutLeader() throws Exception {
     MemberSettings quick = Clusters.withRequestTimeout(500);
     try (ThreeMembers members = ThreeMembers.start(root, cluster -> cluster.settings(quick))) {
       int last = members.follower();
@@ -85,7 +85,7 @@ class FailureTest {
   }
 
   @Test
-  void r20RestartedMemberReadsNoStaleValue() throws Exception {
+  void restartedMemberReadsNoStaleValue() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(root)) {
       int sleeper = members.follower();
       EmbeddedMember writer = members.get(members.leader());
@@ -104,7 +104,7 @@ class FailureTest {
   }
 
   @Test
-  void r19MembersOfOneProcessShareNothing() throws Exception {
+  void membersOfOneProcessShareNothing() throws Exception {
     Path other = root.resolve("other");
     try (ThreeMembers here = ThreeMembers.start(root.resolve("here"));
         ThreeMembers there = ThreeMembers.start(other, cluster -> cluster.name("other"))) {

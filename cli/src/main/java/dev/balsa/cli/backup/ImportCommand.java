@@ -10,10 +10,10 @@ import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.backup.NewMember;
-import dev.balsa.log.disk.FileChecks;
+import dev.balsa.log.disk.StrictFiles;
 import dev.balsa.server.ExitCode;
 import dev.balsa.server.migration.EtcdImport;
-import dev.balsa.server.migration.EtcdMirror;
+import dev.balsa.server.migration.LiveImport;
 import dev.balsa.server.migration.SourceCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -118,7 +118,7 @@ public final class ImportCommand implements Callable<Integer> {
           "--keep-revisions requires the file of a stopped etcd; a running cluster can "
               + "still advance its revision");
     }
-    if (file != null && FileChecks.isDirectory(file)) {
+    if (file != null && StrictFiles.isDirectory(file)) {
       throw new IllegalArgumentException(
           "expected a file from 'etcdctl snapshot save', but " + file + " is a directory");
     }
@@ -172,9 +172,9 @@ public final class ImportCommand implements Callable<Integer> {
     try (SourceCluster source =
         new SourceCluster(
             EndpointOptions.addresses(endpoints, tls), tls.tls(), user, this::report)) {
-      EtcdImport copy = EtcdMirror.fetch(source, scratch, store);
+      EtcdImport copy = LiveImport.fetch(source, scratch, store);
       return follows
-          ? EtcdMirror.follow(source, copy, Duration.ofSeconds(idleSeconds))
+          ? LiveImport.follow(source, copy, Duration.ofSeconds(idleSeconds))
           : copy.finish();
     } catch (ClientException failure) {
       String reason = failure.reason();

@@ -9,7 +9,7 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.backup.LogBackup;
 import dev.balsa.log.backup.NewMember;
-import dev.balsa.log.disk.FileChecks;
+import dev.balsa.log.disk.StrictFiles;
 import dev.balsa.node.Build;
 import dev.balsa.server.ExitCode;
 import dev.balsa.server.migration.EtcdImport;
@@ -116,7 +116,7 @@ public final class RestoreCommand implements Callable<Integer> {
     String losses = "";
     ExitCode code = ExitCode.DONE;
     if (salvages) {
-      if (toIndex != null || !FileChecks.isDirectory(source)) {
+      if (toIndex != null || !StrictFiles.isDirectory(source)) {
         throw new IllegalArgumentException(
             "--salvage requires a data directory or a directory from 'balsa backup', and cannot "
                 + "be combined with --to-index");
@@ -130,7 +130,7 @@ public final class RestoreCommand implements Callable<Integer> {
       losses = report.text();
       report.addTo(result);
       code = salvage.isComplete() ? ExitCode.DONE : ExitCode.SALVAGE_INCOMPLETE;
-    } else if (FileChecks.isDirectory(source)) {
+    } else if (StrictFiles.isDirectory(source)) {
       LogBackup backup = LogBackup.open(source, Build.current().highestLevel());
       warnIfClockIsBehind(backup);
       long last = Objects.requireNonNullElse(toIndex, backup.lastIndex());

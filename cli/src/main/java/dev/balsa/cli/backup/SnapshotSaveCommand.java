@@ -2,7 +2,7 @@ package dev.balsa.cli.backup;
 
 import dev.balsa.cli.client.EndpointOptions;
 import dev.balsa.core.json.JsonWriter;
-import dev.balsa.log.disk.FileChecks;
+import dev.balsa.log.disk.StrictFiles;
 import dev.balsa.server.ExitCode;
 import dev.balsa.server.migration.SnapshotDownload;
 import dev.balsa.server.migration.SourceCluster;
@@ -64,7 +64,7 @@ public final class SnapshotSaveCommand implements Callable<Integer> {
         .anyMatch(option -> !option.inherited())) {
       throw new IllegalArgumentException("the options must follow 'save'");
     }
-    if (FileChecks.isDirectory(path) != (keep != null)) {
+    if (StrictFiles.isDirectory(path) != (keep != null)) {
       throw new IllegalArgumentException(
           keep == null
               ? path + " is a directory; name a file, or add --keep"

@@ -10,7 +10,7 @@ import dev.balsa.kv.StoreBuilder;
 import dev.balsa.log.backup.ImportDirectory;
 import dev.balsa.log.directory.DirectoryConversion;
 import dev.balsa.log.directory.DirectoryLayout;
-import dev.balsa.log.disk.FileChecks;
+import dev.balsa.log.disk.StrictFiles;
 import dev.balsa.server.ExitCode;
 import dev.balsa.server.migration.EtcdImport;
 import dev.balsa.server.migration.RestoredDirectory;
@@ -40,7 +40,7 @@ final class EtcdDirectory {
     DirectoryConversion conversion = new DirectoryConversion(directory);
     DirectoryLayout.requireNotMisplaced(directory, flags.dataDirectory());
     conversion.resume();
-    if (!FileChecks.exists(snap) && !FileChecks.exists(wal)) {
+    if (!StrictFiles.exists(snap) && !StrictFiles.exists(wal)) {
       return;
     }
     Path database = snap.resolve("db");

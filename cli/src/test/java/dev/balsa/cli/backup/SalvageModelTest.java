@@ -24,7 +24,7 @@ import dev.balsa.log.segments.LogRecord;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
-import dev.balsa.testing.files.MemoryVolume;
+import dev.balsa.testing.filesystem.MemoryVolume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

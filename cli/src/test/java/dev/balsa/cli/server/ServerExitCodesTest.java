@@ -31,7 +31,7 @@ class ServerExitCodesTest {
 
   @Test
   @SystemTest
-  void lc08SecondCopyExitsWith3AndReportsPid() throws IOException {
+  void secondCopyExitsWith3AndReportsPid() throws IOException {
     try (Fixture fixture = Fixture.start(directory.resolve("data"))) {
       Run run = etcd(Fixture.options(fixture.directory, fixture.ports));
       assertThat(run.code()).as(run.err()).isEqualTo(3);

@@ -41,7 +41,7 @@ final class Candidate implements Role {
       return elect(state, false, 0);
     }
     if (!state.configuration().votes(state.id())) {
-      state.note(Mark.CAMPAIGN_WITHOUT_VOTE);
+      state.note(RarePath.CAMPAIGN_WITHOUT_VOTE);
     }
     Candidate candidate = new Candidate(state, true, false, 0);
     candidate.requestVotes();
@@ -103,7 +103,7 @@ final class Candidate implements Role {
   public Role on(Message message) {
     return switch (message) {
       case Message.AppendEntries request -> {
-        state.note(Mark.CANDIDATE_STEPPED_DOWN);
+        state.note(RarePath.CANDIDATE_STEPPED_DOWN);
         yield new Follower(state, electionDeadlineNanos).on(request);
       }
       case Message.RequestVote request ->
@@ -125,7 +125,7 @@ final class Candidate implements Role {
         yield this;
       }
       case Message.TimeoutNow ignored -> {
-        state.note(Mark.TIMEOUT_NOW_IGNORED);
+        state.note(RarePath.TIMEOUT_NOW_IGNORED);
         yield this;
       }
       case Message.PreVote ignored -> this;
@@ -166,12 +166,12 @@ final class Candidate implements Role {
 
   private Role restartCampaign() {
     if (state.log().isWriteStalled(state.nowNanos(), state.timeouts().electionNanos())) {
-      state.note(Mark.CAMPAIGN_POSTPONED);
+      state.note(RarePath.CAMPAIGN_POSTPONED);
       electionDeadlineNanos = freshDeadlineNanos();
       retryDeadlineNanos = state.nowNanos() + state.timeouts().heartbeatNanos();
       return this;
     }
-    state.note(preVote ? Mark.PRE_VOTE_WITHOUT_MAJORITY : Mark.ELECTION_WITHOUT_WINNER);
+    state.note(preVote ? RarePath.PRE_VOTE_WITHOUT_MAJORITY : RarePath.ELECTION_WITHOUT_WINNER);
     return campaign(state);
   }
 
@@ -193,7 +193,7 @@ final class Candidate implements Role {
 
   @Override
   public void logRead(Event.LogRead read) {
-    state.note(Mark.COLD_READ_LATE);
+    state.note(RarePath.COLD_READ_LATE);
   }
 
   /**
@@ -202,6 +202,6 @@ final class Candidate implements Role {
    */
   @Override
   public void snapshotReceived(SnapshotMeta meta) {
-    state.note(Mark.SNAPSHOT_LATE);
+    state.note(RarePath.SNAPSHOT_LATE);
   }
 }

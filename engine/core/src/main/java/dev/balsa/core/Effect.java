@@ -164,7 +164,7 @@ public sealed interface Effect {
   /**
    * Reports that a rare code path was taken.
    *
-   * @param mark the code path
+   * @param path the code path
    */
-  record Noted(Mark mark) implements ToObserver {}
+  record Noted(RarePath path) implements ToObserver {}
 }

@@ -89,10 +89,10 @@ final class Follower implements Role {
     if (state.leader() != request.from()
         || !state.membership().mayCampaign(state.commitIndex())
         || state.log().isWriteStalled(state.nowNanos(), state.timeouts().electionNanos())) {
-      state.note(Mark.TIMEOUT_NOW_IGNORED);
+      state.note(RarePath.TIMEOUT_NOW_IGNORED);
       return this;
     }
-    state.note(Mark.TIMEOUT_NOW_OBEYED);
+    state.note(RarePath.TIMEOUT_NOW_OBEYED);
     return Candidate.campaignForTransfer(state);
   }
 
@@ -156,25 +156,25 @@ final class Follower implements Role {
       return known;
     }
     if (!state.reserveSpaceFor(entries.get(known).sizeBytes())) {
-      state.note(Mark.ENTRIES_DO_NOT_FIT);
+      state.note(RarePath.ENTRIES_DO_NOT_FIT);
       return known;
     }
     if (known > 0) {
-      state.note(Mark.APPEND_PARTLY_KNOWN);
+      state.note(RarePath.APPEND_PARTLY_KNOWN);
     }
     long from = entries.get(known).index();
     if (from <= log.lastIndex()) {
       Check.that(from > state.commitIndex(), "committed entries must not be truncated");
       Check.that(from > verifiedIndex, "a leader must not overwrite its own entries");
       if (from <= log.configurations().latestIndex()) {
-        state.note(Mark.CONFIGURATION_TRUNCATED);
+        state.note(RarePath.CONFIGURATION_TRUNCATED);
       }
-      state.note(log.truncate(from) ? Mark.TAIL_TRUNCATED_IN_FLIGHT : Mark.TAIL_TRUNCATED);
+      state.note(log.truncate(from) ? RarePath.TAIL_TRUNCATED_IN_FLIGHT : RarePath.TAIL_TRUNCATED);
     }
     log.append(entries.get(known));
     for (int i = known + 1; i < entries.size(); i++) {
       if (!state.reserveSpaceFor(entries.get(i).sizeBytes())) {
-        state.note(Mark.ENTRIES_DO_NOT_FIT);
+        state.note(RarePath.ENTRIES_DO_NOT_FIT);
         return i;
       }
       log.append(entries.get(i));
@@ -185,7 +185,7 @@ final class Follower implements Role {
   private void reject(Message.AppendEntries request) {
     RaftLog log = state.log();
     boolean gap = request.prevLogIndex() > log.lastIndex();
-    state.note(gap ? Mark.APPEND_GAP : Mark.APPEND_CONFLICT);
+    state.note(gap ? RarePath.APPEND_GAP : RarePath.APPEND_CONFLICT);
     long hintIndex = log.lastIndexUpTo(request.prevLogIndex(), request.prevLogTerm());
     state
         .effects()
@@ -218,7 +218,7 @@ final class Follower implements Role {
       return this;
     }
     if (state.log().isWriteStalled(state.nowNanos(), state.timeouts().electionNanos())) {
-      state.note(Mark.CAMPAIGN_POSTPONED);
+      state.note(RarePath.CAMPAIGN_POSTPONED);
       state.forgetLeader();
       resetElectionTimer();
       return this;
@@ -226,7 +226,7 @@ final class Follower implements Role {
     if (state.diskFull() && !campaignDeferred && !state.membership().isSoleVoter()) {
       // Prefer a leader with disk space. If there is none, a leader with a full disk can still
       // serve reads.
-      state.note(Mark.CAMPAIGN_LEFT_TO_OTHERS);
+      state.note(RarePath.CAMPAIGN_LEFT_TO_OTHERS);
       state.forgetLeader();
       campaignDeferred = true;
       electionDeadlineNanos = state.nowNanos() + 2 * state.timeouts().electionNanos();
@@ -245,7 +245,7 @@ final class Follower implements Role {
     if (index > state.commitIndex()
         && state.log().termOf(index) == state.term()
         && state.hardStateDurable()) {
-      state.note(Mark.FOLLOWER_COMMITTED_FIRST);
+      state.note(RarePath.FOLLOWER_COMMITTED_FIRST);
       state.commitTo(index);
     }
   }
@@ -259,12 +259,12 @@ final class Follower implements Role {
     long durable = state.hardStateDurable() ? stored : 0;
     if (respondNow || (responseDue && !respondWithWrite)) {
       if (stored < verifiedIndex && !respondWithWrite && !respondedBeforeDurable) {
-        state.note(Mark.RESPONDED_BEFORE_DISK);
+        state.note(RarePath.RESPONDED_BEFORE_DISK);
         respondedBeforeDurable = true;
       }
       respond(durable);
     } else if (durable > promisedIndex) {
-      state.note(Mark.ACKNOWLEDGED_LATE);
+      state.note(RarePath.ACKNOWLEDGED_LATE);
       respond(durable);
     }
     if (respondWithWrite) {
@@ -329,21 +329,21 @@ final class Follower implements Role {
 
   @Override
   public void logRead(Event.LogRead read) {
-    state.note(Mark.COLD_READ_LATE);
+    state.note(RarePath.COLD_READ_LATE);
   }
 
   @Override
   public void snapshotReceived(SnapshotMeta meta) {
     if (meta.index() <= state.commitIndex()) {
-      state.note(Mark.SNAPSHOT_LATE);
+      state.note(RarePath.SNAPSHOT_LATE);
       return;
     }
     if (state.log().holds(meta.index(), meta.term())) {
-      state.note(Mark.SNAPSHOT_KNOWN);
+      state.note(RarePath.SNAPSHOT_KNOWN);
       state.log().configurations().recordSnapshot(meta.index(), meta.configuration());
       state.commitTo(meta.index());
     } else {
-      state.note(Mark.SNAPSHOT_INSTALLED);
+      state.note(RarePath.SNAPSHOT_INSTALLED);
       state.install(meta);
     }
     verifiedIndex = Math.max(verifiedIndex, meta.index());

@@ -60,7 +60,7 @@ final class Leader implements Role {
     state.follow(state.id());
     state.leaderHeardAt(state.nowNanos());
     if (state.commitIndex() < log.lastIndex()) {
-      state.note(Mark.LEADER_INHERITED_TAIL);
+      state.note(RarePath.LEADER_INHERITED_TAIL);
     }
     this.firstOwnIndex = log.lastIndex() + 1;
     this.heartbeatDeadlineNanos = state.nowNanos();
@@ -70,7 +70,7 @@ final class Leader implements Role {
     this.replication = new Replication(state, space);
     this.change = new Reconfiguration(state, this, followers, space);
     if (!state.configuration().isStable()) {
-      state.note(Mark.CHANGE_TAKEN_OVER);
+      state.note(RarePath.CHANGE_TAKEN_OVER);
     }
     log.append(new Entry(firstOwnIndex, state.term(), EntryKind.NO_OP, Bytes.EMPTY));
   }
@@ -96,7 +96,7 @@ final class Leader implements Role {
       return;
     }
     if (!space.admits(proposal)) {
-      state.note(Mark.PROPOSAL_WITHOUT_SPACE);
+      state.note(RarePath.PROPOSAL_WITHOUT_SPACE);
       state.reject(proposal.id(), Rejection.NO_SPACE);
       return;
     }
@@ -157,7 +157,7 @@ final class Leader implements Role {
     } else {
       reads.add(read.id());
       if (!hasCommittedInTerm()) {
-        state.note(Mark.READS_HELD);
+        state.note(RarePath.READS_HELD);
       }
     }
   }
@@ -170,7 +170,7 @@ final class Leader implements Role {
     for (int i = 0; i < forwardedReads.size(); i++) {
       Event.Read read = forwardedReads.get(i);
       if (hasCommittedInTerm() && state.isQuorumWith(read.forwarder())) {
-        state.note(Mark.READ_CONFIRMED_BY_FORWARDER);
+        state.note(RarePath.READ_CONFIRMED_BY_FORWARDER);
         state.effects().readReady(read.id(), readIndex());
         followers.awaits(read.forwarder(), readIndex());
       } else {
@@ -217,22 +217,22 @@ final class Leader implements Role {
     if (response.round() > round
         || response.matchIndex() > log.lastIndex()
         || response.prevLogIndex() > log.lastIndex()) {
-      state.note(Mark.RESPONSE_BEYOND_LOG);
+      state.note(RarePath.RESPONSE_BEYOND_LOG);
       return;
     }
     Progress follower = followers.find(response.from());
     if (follower == null) {
-      state.note(Mark.NON_MEMBER);
+      state.note(RarePath.NON_MEMBER);
       return;
     }
     follower.recordResponse(state.nowNanos(), state.commitIndex(), response);
     if (response.success()) {
       follower.setPriority(response.priority());
       if (follower.accepted(response.prevLogIndex(), response.matchIndex(), log.start().index())) {
-        state.note(Mark.FOLLOWER_RESUMED);
+        state.note(RarePath.FOLLOWER_RESUMED);
       }
     } else if (!follower.rejected(response, log)) {
-      state.note(Mark.REJECTION_LATE);
+      state.note(RarePath.REJECTION_LATE);
     }
   }
 
@@ -240,7 +240,7 @@ final class Leader implements Role {
   public void logRead(Event.LogRead read) {
     Progress follower = followers.find(read.to());
     if (follower == null) {
-      state.note(Mark.COLD_READ_LATE);
+      state.note(RarePath.COLD_READ_LATE);
     } else {
       replication.logRead(follower, read, round);
     }
@@ -248,7 +248,7 @@ final class Leader implements Role {
 
   @Override
   public void snapshotReceived(SnapshotMeta meta) {
-    state.note(Mark.SNAPSHOT_LATE);
+    state.note(RarePath.SNAPSHOT_LATE);
   }
 
   @Override
@@ -257,7 +257,7 @@ final class Leader implements Role {
     if (follower != null
         && follower.installEnded(sent.index(), sent.arrived())
         && !sent.arrived()) {
-      state.note(Mark.SNAPSHOT_LOST);
+      state.note(RarePath.SNAPSHOT_LOST);
     }
   }
 
@@ -283,19 +283,19 @@ final class Leader implements Role {
   @Override
   public Role rules() {
     if (state.nowNanos() - heartbeatDeadlineNanos >= state.timeouts().electionNanos() / 2) {
-      state.note(Mark.LEADER_LATE);
+      state.note(RarePath.LEADER_LATE);
       runningSinceNanos = state.nowNanos();
     }
     state.leaderHeardAt(followers.quorumContactNanos());
     if (!state.membership().isSoleVoter()) {
       if (state.nowNanos() - quorumCheckStartNanos() >= state.timeouts().electionNanos()) {
-        return stepDown(Mark.LEADER_WITHOUT_MAJORITY);
+        return stepDown(RarePath.LEADER_WITHOUT_MAJORITY);
       }
       if (isWriteStalled() && followers.anyHasFasterDisk()) {
-        return stepDown(Mark.LEADER_DISK_HANGS);
+        return stepDown(RarePath.LEADER_DISK_HANGS);
       }
       if (space.shouldStepDown()) {
-        return stepDown(Mark.LEADER_DISK_FULL);
+        return stepDown(RarePath.LEADER_DISK_FULL);
       }
     }
     advanceCommitIndex();
@@ -312,7 +312,7 @@ final class Leader implements Role {
     replication.replicate(followers, round, isOver);
     state.transfer().sendTimeoutNow(followers, round);
     reads.confirmed(followers.quorumRound(round), state.effects());
-    return isOver ? stepDown(Mark.LEADER_LEFT) : this;
+    return isOver ? stepDown(RarePath.LEADER_LEFT) : this;
   }
 
   /**
@@ -332,8 +332,8 @@ final class Leader implements Role {
         && state.nowNanos() - runningSinceNanos >= stallNanos();
   }
 
-  private Role stepDown(Mark mark) {
-    state.note(mark);
+  private Role stepDown(RarePath path) {
+    state.note(path);
     state.forgetLeader();
     return new Follower(state, electionDeadlineNanos());
   }
@@ -354,7 +354,7 @@ final class Leader implements Role {
     }
     if (log.termOf(index) != state.term()) {
       if (!oldTermNoted) {
-        state.note(Mark.COMMIT_OF_OLD_TERM_HELD);
+        state.note(RarePath.COMMIT_OF_OLD_TERM_HELD);
         oldTermNoted = true;
       }
       return;

@@ -40,7 +40,7 @@ final class PriorityTransfer {
       sinceNanos = state.nowNanos();
     }
     if (state.nowNanos() - sinceNanos >= KEPT_UP_TIMEOUTS * state.timeouts().electionNanos()) {
-      state.note(Mark.PREFERRED);
+      state.note(RarePath.PREFERRED);
       state.transfer().begin(preferred);
     }
   }

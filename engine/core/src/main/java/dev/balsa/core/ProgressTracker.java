@@ -156,7 +156,7 @@ final class ProgressTracker {
               && each.follower.echoedRound() > each.committedRound;
       boolean late = nowNanos - each.committedNanos >= state.timeouts().electionNanos();
       if (each.committed && (notified || late)) {
-        state.note(notified ? Mark.DEPARTED_KNOWS : Mark.DEPARTED_SILENT);
+        state.note(notified ? RarePath.DEPARTED_KNOWS : RarePath.DEPARTED_SILENT);
         departed.remove(i);
       }
     }

@@ -129,7 +129,7 @@ public final class Raft implements ConsensusCore {
     // The sender need not be in the local configuration; it may have a later one (dissertation
     // §4.1).
     if (message.to() != state.id() || message.from() == state.id()) {
-      state.note(Mark.NON_MEMBER);
+      state.note(RarePath.NON_MEMBER);
       return;
     }
     if (message instanceof Message.PreVote request) {
@@ -161,7 +161,7 @@ public final class Raft implements ConsensusCore {
 
   private void enterTerm(long higherTerm, long leader) {
     if (role.name() == RoleName.LEADER) {
-      state.note(Mark.LEADER_DEPOSED);
+      state.note(RarePath.LEADER_DEPOSED);
     }
     state.enterTerm(higherTerm);
     if (leader != HardState.NONE) {
@@ -177,7 +177,7 @@ public final class Raft implements ConsensusCore {
    */
   private void rejectStaleTerm(Message message) {
     if (message instanceof Message.AppendEntries request) {
-      state.note(Mark.APPEND_FROM_OLD_TERM);
+      state.note(RarePath.APPEND_FROM_OLD_TERM);
       // The sender may now be leader of the current term and must not mistake this response for an
       // acknowledgment of a round in that term.
       long noRound = 0;

@@ -58,7 +58,7 @@ final class ReadQueue {
     if (ids.isEmpty()) {
       return;
     }
-    state.note(Mark.READS_LOST);
+    state.note(RarePath.READS_LOST);
     while (!ids.isEmpty()) {
       state.reject(ids.removeFirst(), Rejection.LEADERSHIP_LOST);
     }

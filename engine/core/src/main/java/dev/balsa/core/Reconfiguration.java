@@ -70,7 +70,7 @@ final class Reconfiguration {
       return;
     }
     if (now.isStaging()) {
-      state.note(Mark.CHANGE_REPLACED);
+      state.note(RarePath.CHANGE_REPLACED);
     }
     long index = leader.append(first);
     state.effects().respond(new Effect.Proposed(event.id(), index, 1, state.term()));
@@ -135,11 +135,11 @@ final class Reconfiguration {
     if (now.isJoint()) {
       leader.append(MembershipTarget.afterJoint(now));
     } else if (isMajority(now.next(), followers::isResponsive)) {
-      state.note(Mark.CHANGE_CAUGHT_UP);
+      state.note(RarePath.CHANGE_CAUGHT_UP);
       leader.append(MembershipTarget.joint(now));
     } else if (!waitNoted) {
       waitNoted = true;
-      state.note(Mark.CHANGE_WAITS);
+      state.note(RarePath.CHANGE_WAITS);
     }
   }
 

@@ -71,13 +71,13 @@ final class Replication {
     if (follower.isStreaming()
         && !follower.nothingInFlight()
         && state.nowNanos() - follower.contactNanos() >= state.timeouts().electionNanos()) {
-      state.note(Mark.FOLLOWER_SILENT);
+      state.note(RarePath.FOLLOWER_SILENT);
       // A timeout does not prove that entries were lost; only a rejection of this probe does.
       follower.probe(follower.nextIndex());
     }
     if (follower.nextIndex() <= log.start().index() && follower.mayInstall(round)) {
       SnapshotMeta snapshot = Objects.requireNonNull(state.snapshot());
-      state.note(Mark.SNAPSHOT_NEEDED);
+      state.note(RarePath.SNAPSHOT_NEEDED);
       follower.install(snapshot.index(), round);
       state.effects().sendSnapshot(follower.member(), snapshot);
     }
@@ -122,7 +122,7 @@ final class Replication {
 
   private void readCold(Progress follower, int bytesMax, long round) {
     if (follower.mayRead(round)) {
-      state.note(Mark.COLD_READ);
+      state.note(RarePath.COLD_READ);
       follower.reading();
       state
           .effects()
@@ -133,12 +133,12 @@ final class Replication {
   /** Handles entries read from disk. */
   void logRead(Progress follower, Event.LogRead read, long round) {
     if (!follower.readArrived(read.fromIndex())) {
-      state.note(Mark.COLD_READ_LATE);
+      state.note(RarePath.COLD_READ_LATE);
       return;
     }
     List<Entry> entries = read.entries();
     if (entries.isEmpty()) {
-      state.note(Mark.COLD_READ_EMPTY);
+      state.note(RarePath.COLD_READ_EMPTY);
       // If the entries were compacted, the reads that follow the snapshot must not be delayed.
       if (read.fromIndex() > log.start().index()) {
         follower.readWasEmpty(round);
@@ -151,7 +151,7 @@ final class Replication {
         || follower.nextIndex() != read.fromIndex()
         || read.fromIndex() <= log.start().index()
         || !log.holds(last.index(), last.term())) {
-      state.note(Mark.COLD_READ_LATE);
+      state.note(RarePath.COLD_READ_LATE);
       return;
     }
     sendEntries(follower, entries, round);
@@ -164,7 +164,7 @@ final class Replication {
     boolean wasEmpty = follower.nothingInFlight();
     follower.sentEntries(last, bytes, round, state.commitIndex());
     if (follower.windowIsFull() && !wasEmpty) {
-      state.note(Mark.FOLLOWER_WINDOW_FULL);
+      state.note(RarePath.FOLLOWER_WINDOW_FULL);
     }
   }
 

@@ -255,7 +255,7 @@ final class State {
     long index = Math.min(discardIndex, log.durableIndex());
     if (index > log.start().index()) {
       log.discard(index);
-      note(Mark.LOG_DISCARDED);
+      note(RarePath.LOG_DISCARDED);
     }
   }
 
@@ -269,8 +269,8 @@ final class State {
     effects.restore(meta);
   }
 
-  void note(Mark mark) {
-    effects.observe(new Effect.Noted(mark));
+  void note(RarePath path) {
+    effects.observe(new Effect.Noted(path));
   }
 
   void reject(long request, Rejection reason) {
@@ -324,7 +324,7 @@ final class State {
     boolean reached =
         commitIndex > log.durableIndex() && log.unsyncedBytes() > settings.unsyncedBytesMax();
     if (reached && !unsyncedLimitReached) {
-      note(Mark.LEADER_WAITS_FOR_DISK);
+      note(RarePath.LEADER_WAITS_FOR_DISK);
     }
     unsyncedLimitReached = reached;
     return !reached && !diskFull && log.configurations().latestIndex() <= log.durableIndex();

@@ -99,7 +99,7 @@ public final class Trace {
       case Effect.Removed removed -> "removed at=" + removed.index();
       case Effect.EntriesLost lost ->
           "entries-lost acknowledged=" + lost.matchIndex() + leader(lost.leader());
-      case Effect.Noted noted -> "noted " + noted.mark().text();
+      case Effect.Noted noted -> "noted " + noted.path().text();
     };
   }
 

@@ -81,7 +81,7 @@ final class Transfer {
    */
   boolean rejects(long proposal) {
     if (isInProgress()) {
-      state.note(Mark.PROPOSAL_HELD);
+      state.note(RarePath.PROPOSAL_HELD);
       state.reject(proposal, Rejection.HANDING_OVER);
     }
     return isInProgress();
@@ -108,7 +108,7 @@ final class Transfer {
   /** Starts a transfer without a client request. */
   void begin(long newTarget) {
     Check.that(!isInProgress(), "a transfer is already in progress");
-    state.note(Mark.TRANSFER_BEGUN);
+    state.note(RarePath.TRANSFER_BEGUN);
     requested = false;
     target = newTarget;
     term = state.term();
@@ -137,17 +137,17 @@ final class Transfer {
     }
     long leader = state.leader();
     if (leader == target) {
-      finish(TransferOutcome.DONE, Mark.TRANSFER_DONE);
+      finish(TransferOutcome.DONE, RarePath.TRANSFER_DONE);
     } else if (leader != HardState.NONE && leader != state.id()) {
-      finish(TransferOutcome.ANOTHER_LEADS, Mark.TRANSFER_ELSEWHERE);
+      finish(TransferOutcome.ANOTHER_LEADS, RarePath.TRANSFER_ELSEWHERE);
     } else if (state.nowNanos() - deadlineNanos >= 0
         || (leader == state.id() && state.term() > term)) {
-      finish(TransferOutcome.TIMED_OUT, Mark.TRANSFER_TIMED_OUT);
+      finish(TransferOutcome.TIMED_OUT, RarePath.TRANSFER_TIMED_OUT);
     }
   }
 
-  private void finish(TransferOutcome outcome, Mark mark) {
-    state.note(mark);
+  private void finish(TransferOutcome outcome, RarePath path) {
+    state.note(path);
     target = HardState.NONE;
     if (requested) {
       state.effects().respond(new Effect.Transferred(request, outcome, state.leader()));

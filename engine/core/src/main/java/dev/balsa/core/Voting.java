@@ -14,7 +14,7 @@ final class Voting {
   static boolean respond(State state, Message.RequestVote request) {
     boolean granted = false;
     if (state.votedFor() == request.from()) {
-      state.note(Mark.VOTE_REPEATED);
+      state.note(RarePath.VOTE_REPEATED);
       if (!state.hardStateDurable()) {
         // The first response is sent when the vote is durable; a duplicate must not cause another
         // write.
@@ -22,9 +22,9 @@ final class Voting {
       }
       granted = true;
     } else if (state.votedFor() != HardState.NONE) {
-      state.note(Mark.VOTE_REJECTED_TAKEN);
+      state.note(RarePath.VOTE_REJECTED_TAKEN);
     } else if (!state.isUpToDate(request.lastLogIndex(), request.lastLogTerm())) {
-      state.note(Mark.VOTE_REJECTED_LOG);
+      state.note(RarePath.VOTE_REJECTED_LOG);
     } else {
       granted = true;
       state.voteFor(request.from());
@@ -48,10 +48,10 @@ final class Voting {
       return false;
     }
     if (request.byTransfer()) {
-      state.note(Mark.VOTE_BY_TRANSFER);
+      state.note(RarePath.VOTE_BY_TRANSFER);
       return false;
     }
-    state.note(Mark.VOTE_IGNORED);
+    state.note(RarePath.VOTE_IGNORED);
     return true;
   }
 
@@ -63,19 +63,19 @@ final class Voting {
     boolean granted = false;
     long absentSince = state.membership().absentSince(request.from(), state.commitIndex());
     if (absentSince > 0) {
-      state.note(Mark.PRE_VOTE_OF_REMOVED);
+      state.note(RarePath.PRE_VOTE_OF_REMOVED);
     }
     if (request.term() < state.term()) {
-      state.note(Mark.PRE_VOTE_REJECTED_TERM);
+      state.note(RarePath.PRE_VOTE_REJECTED_TERM);
     } else if (state.hasActiveLeaderOtherThan(request.from())) {
-      state.note(Mark.PRE_VOTE_IGNORED);
+      state.note(RarePath.PRE_VOTE_IGNORED);
       if (absentSince == 0) {
         return;
       }
     } else if (state.isUpToDate(request.lastLogIndex(), request.lastLogTerm())) {
       granted = true;
     } else {
-      state.note(Mark.PRE_VOTE_REJECTED_LOG);
+      state.note(RarePath.PRE_VOTE_REJECTED_LOG);
     }
     state
         .effects()

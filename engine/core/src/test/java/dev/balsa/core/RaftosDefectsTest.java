@@ -14,21 +14,21 @@ import org.junit.jupiter.api.Test;
 /** Regression tests for the defects in the core of raftos, a Raft library for Python. */
 class RaftosDefectsTest {
   @Test
-  void r1_higherTermClearsVote() {
+  void higherTermClearsVote() {
     OneServer server = OneServer.inTerm(1, 3, 3);
     server.receive(vote(2, 2, 0, 0));
     assertThat(server.raft().votedFor()).isEqualTo(2);
   }
 
   @Test
-  void r2_restartKeepsVote() {
+  void restartKeepsVote() {
     OneServer server = OneServer.inTerm(1, 3, 3);
     assertThat(server.receive(vote(2, 1, 0, 0)))
         .contains("send RequestVoteResponse 1->2 term=1 refused");
   }
 
   @Test
-  void r2_convertingToFollowerKeepsVote() {
+  void convertingToFollowerKeepsVote() {
     OneServer server = OneServer.of(3).candidate();
     server.receive(append(2, 1, 0, 0, 0, 1));
     server.wait(100);
@@ -37,7 +37,7 @@ class RaftosDefectsTest {
   }
 
   @Test
-  void r2_steppingDownKeepsTheVote() {
+  void steppingDownKeepsTheVote() {
     OneServer server = OneServer.of(3).settled();
     server.run(100);
     assertThat(server.raft().role()).isEqualTo(RoleName.FOLLOWER);
@@ -46,7 +46,7 @@ class RaftosDefectsTest {
   }
 
   @Test
-  void r3_deposedLeaderStopsSendingInSameTurn() {
+  void deposedLeaderStopsSendingInSameTurn() {
     OneServer server = OneServer.of(3).settled();
     List<String> lines =
         server.on(
@@ -58,14 +58,14 @@ class RaftosDefectsTest {
   }
 
   @Test
-  void r4_respondsToHigherTermRequestInSameTurn() {
+  void respondsToHigherTermRequestInSameTurn() {
     OneServer server = OneServer.of(3).candidate();
     assertThat(server.receive(vote(2, 5, 0, 0)))
         .contains("persist 2 term=5 vote=2 then RequestVoteResponse 1->2 term=5 granted");
   }
 
   @Test
-  void r5_duplicateVoteCountsOnce() {
+  void duplicateVoteCountsOnce() {
     OneServer server = OneServer.of(5).candidate();
     server.persisted();
     server.receive(granted(2, 1), granted(2, 1), granted(2, 1));
@@ -74,7 +74,7 @@ class RaftosDefectsTest {
   }
 
   @Test
-  void r6_votesOfAnOlderTermDoNotCount() {
+  void votesOfAnOlderTermDoNotCount() {
     OneServer server = OneServer.of(3, 7).candidate();
     server.persisted();
     server.receive(granted(2, 3), granted(3, 7));
@@ -82,14 +82,14 @@ class RaftosDefectsTest {
   }
 
   @Test
-  void r7_responseReportsVerifiedIndexNotLastIndex() {
+  void responseReportsVerifiedIndexNotLastIndex() {
     OneServer server = OneServer.inTerm(2, 0, 3, 1, 1, 1, 1, 1);
     assertThat(server.receive(append(2, 2, 2, 1, 0, 1)))
         .contains("send AppendEntriesResponse 1->2 term=2 ok match=2 prev=2 round=1");
   }
 
   @Test
-  void r7_r8_ignoresResponseBeyondLeaderLog() {
+  void ignoresResponseBeyondLeaderLog() {
     OneServer server = OneServer.of(3).settled();
     assertThat(server.receive(ok(2, 1, 1, 1, 50)))
         .containsExactly("noted response beyond the leader's log ignored");
@@ -101,7 +101,7 @@ class RaftosDefectsTest {
   }
 
   @Test
-  void r9_majorityIsMoreThanHalfIncludingSelf() {
+  void majorityIsMoreThanHalfIncludingSelf() {
     int[] majorities = {1, 2, 2, 3, 3, 4, 4, 5, 5};
     for (int voters = 1; voters <= 9; voters++) {
       OneServer server = OneServer.of(voters).candidate();
@@ -116,14 +116,14 @@ class RaftosDefectsTest {
   }
 
   @Test
-  void r10_grantingVoteResetsElectionTimer() {
+  void grantingVoteResetsElectionTimer() {
     OneServer server = OneServer.of(3);
     server.wait(99).receive(vote(2, 1, 0, 0));
     assertThat(server.elapse(99)).isEmpty();
   }
 
   @Test
-  void r10_rejectedAppendResetsElectionTimer() {
+  void rejectedAppendResetsElectionTimer() {
     OneServer server = OneServer.of(3);
     server.wait(99).receive(append(2, 1, 5, 1, 0, 1));
     assertThat(server.elapse(99)).isEmpty();
@@ -131,7 +131,7 @@ class RaftosDefectsTest {
   }
 
   @Test
-  void r10_rejectedVoteDoesNotResetElectionTimer() {
+  void rejectedVoteDoesNotResetElectionTimer() {
     OneServer server = OneServer.of(3, 2);
     long deadline = server.raft().deadlineNanos();
     server.wait(50).receive(vote(2, 3, 0, 0));
@@ -139,14 +139,14 @@ class RaftosDefectsTest {
   }
 
   @Test
-  void r11_candidateTimeoutStartsNextElectionImmediately() {
+  void candidateTimeoutStartsNextElectionImmediately() {
     OneServer server = OneServer.of(3).candidate();
     server.persisted();
     assertThat(server.elapse(200)).contains("send PreVote 1->2 term=1 last=0/0");
   }
 
   @Test
-  void r12_tracksProposalsSeparately() {
+  void tracksProposalsSeparately() {
     OneServer server = OneServer.of(3).settled();
     assertThat(server.propose(1, "x")).contains("proposed #1 at=2/1");
     assertThat(server.propose(2, "y")).contains("proposed #2 at=3/1");
@@ -155,7 +155,7 @@ class RaftosDefectsTest {
   }
 
   @Test
-  void r13_requestsDoNotWaitForADeposedLeader() {
+  void requestsDoNotWaitForADeposedLeader() {
     OneServer server = OneServer.of(3).settled();
     server.on(new Event.Read(1));
     assertThat(server.receive(append(2, 3, 0, 0, 0, 1)))
@@ -164,7 +164,7 @@ class RaftosDefectsTest {
   }
 
   @Test
-  void r14_staleRejectionDoesNotLowerNextIndex() {
+  void staleRejectionDoesNotLowerNextIndex() {
     OneServer server = OneServer.of(3).settled();
     server.propose(1, "x");
     server.receive(ok(2, 1, 1, 1, 2));
@@ -175,7 +175,7 @@ class RaftosDefectsTest {
   }
 
   @Test
-  void r15_divergentSuffixTakesOneProbePerTerm() {
+  void divergentSuffixTakesOneProbePerTerm() {
     for (int length : new int[] {1, 49, 50, 51, 1000}) {
       long[] terms = new long[length + 1];
       java.util.Arrays.fill(terms, 4);
@@ -187,7 +187,7 @@ class RaftosDefectsTest {
   }
 
   @Test
-  void r15_entriesAreSentInBatches() {
+  void entriesAreSentInBatches() {
     OneServer server = OneServer.of(2).settled();
     assertThat(server.propose(1, "a", "b", "c", "d"))
         .contains(
@@ -196,20 +196,20 @@ class RaftosDefectsTest {
   }
 
   @Test
-  void r16_noOpCommitsExistingEntriesAfterRestart() {
+  void noOpCommitsExistingEntriesAfterRestart() {
     OneServer server = OneServer.of(3, 1, 1, 1).leader();
     server.persisted();
     assertThat(server.receive(ok(2, 2, 1, 3, 4))).contains("commit 4");
   }
 
   @Test
-  void r17_reportsCommitInSameTurn() {
+  void reportsCommitInSameTurn() {
     OneServer server = OneServer.of(3, 1, 1);
     assertThat(server.receive(append(2, 1, 2, 1, 2, 1))).contains("commit 2");
   }
 
   @Test
-  void r18_unacknowledgedHeartbeatsLeakNoState() {
+  void unacknowledgedHeartbeatsLeakNoState() {
     OneServer server = OneServer.of(3).settled();
     server.on(new Event.Read(1), new Event.Read(2), new Event.Read(3));
     assertThat(server.on(new Event.Read(4))).containsExactly("refused #4 overloaded leader=1");
@@ -223,7 +223,7 @@ class RaftosDefectsTest {
   }
 
   @Test
-  void r19_twoServersInOneProcessShareNothing() {
+  void twoServersInOneProcessShareNothing() {
     OneServer one = OneServer.of(3).settled();
     OneServer other = OneServer.of(3);
     assertThat(one.raft().leader()).isEqualTo(1);
@@ -232,14 +232,14 @@ class RaftosDefectsTest {
   }
 
   @Test
-  void r20_readRequiresMajority() {
+  void readRequiresMajority() {
     OneServer server = OneServer.of(3).settled();
     assertThat(server.on(new Event.Read(1))).noneMatch(line -> line.startsWith("read-ready"));
     assertThat(server.run(100)).contains("refused #1 leadership-lost leader=none");
   }
 
   @Test
-  void r22_isolatedServerDoesNotIncrementTerm() {
+  void isolatedServerDoesNotIncrementTerm() {
     OneServer server = OneServer.of(3);
     for (int i = 0; i < 50; i++) {
       server.elapse(200);
@@ -248,7 +248,7 @@ class RaftosDefectsTest {
   }
 
   @Test
-  void seedIssue26_appendKeepsMatchingEntries() {
+  void appendKeepsMatchingEntries() {
     OneServer server = OneServer.of(3, 1, 1, 1);
     server.receive(append(2, 1, 0, 0, 0, 1, entry(1, 1), entry(2, 1)));
     assertThat(server.raft().lastIndex()).isEqualTo(3);

@@ -28,15 +28,16 @@ class RandomClusterTest {
    * Paths that are unreachable if all peers follow the protocol and apply only what is on their
    * disks. Other tests cover them.
    */
-  private static final Set<Mark> UNREACHABLE =
-      Set.of(Mark.RESPONSE_BEYOND_LOG, Mark.COLD_READ_EMPTY, Mark.LEADER_WAITS_FOR_DISK);
+  private static final Set<RarePath> UNREACHABLE =
+      Set.of(
+          RarePath.RESPONSE_BEYOND_LOG, RarePath.COLD_READ_EMPTY, RarePath.LEADER_WAITS_FOR_DISK);
 
   /** Paths so rare that a run may miss them. Other tests cover them. */
-  private static final Set<Mark> RARELY_REACHED = Set.of(Mark.CHANGE_WAITS);
+  private static final Set<RarePath> RARELY_REACHED = Set.of(RarePath.CHANGE_WAITS);
 
   @Test
   void everySeedIsSafeAndRecovers() {
-    Set<Mark> marks = EnumSet.noneOf(Mark.class);
+    Set<RarePath> marks = EnumSet.noneOf(RarePath.class);
     if (ONE != 0) {
       run(ONE, marks);
       return;
@@ -44,7 +45,7 @@ class RandomClusterTest {
     for (long seed = 1; seed <= SEEDS; seed++) {
       run(seed, marks);
       if (seed == SEEDS_FOR_ALL_MARKS) {
-        Set<Mark> expected = EnumSet.allOf(Mark.class);
+        Set<RarePath> expected = EnumSet.allOf(RarePath.class);
         expected.removeAll(UNREACHABLE);
         expected.removeAll(RARELY_REACHED);
         marks.removeAll(RARELY_REACHED);
@@ -53,7 +54,7 @@ class RandomClusterTest {
     }
   }
 
-  private static void run(long seed, Set<Mark> marks) {
+  private static void run(long seed, Set<RarePath> marks) {
     World world = new World(seed, marks);
     try {
       world.run();

@@ -32,7 +32,7 @@ class UnsyncedCommitTest {
     leader.propose(1, "x".repeat(600));
     assertThat(followersStore(2)).contains("commit 2");
     leader.propose(2, "y".repeat(600));
-    assertThat(followersStore(3)).containsExactly("noted " + Mark.LEADER_WAITS_FOR_DISK.text());
+    assertThat(followersStore(3)).containsExactly("noted " + RarePath.LEADER_WAITS_FOR_DISK.text());
     assertThat(leader.on()).isEmpty();
     assertThat(leader.on(new Event.Persisted(3))).containsExactly("commit 3");
   }

@@ -83,7 +83,7 @@ class ValidationTest {
 
   @Test
   void marksAreDistinctAndLowerCase() {
-    List<String> texts = Arrays.stream(Mark.values()).map(Mark::text).toList();
+    List<String> texts = Arrays.stream(RarePath.values()).map(RarePath::text).toList();
     assertThat(texts)
         .doesNotHaveDuplicates()
         .allMatch(

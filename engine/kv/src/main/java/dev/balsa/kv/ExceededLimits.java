@@ -66,12 +66,12 @@ public final class ExceededLimits {
     check(
         "the number of leases",
         leases.size(),
-        ControlChanges.leasesMax(memoryQuotaBytes),
+        ControlCommands.leasesMax(memoryQuotaBytes),
         "grants will fail; raise --quota-memory-bytes");
     check(
         "the memory in bytes for deleting the keys of one lease",
         leases.all().stream()
-            .mapToLong(each -> ControlChanges.endBytes(leases, each.id()))
+            .mapToLong(each -> ControlCommands.endBytes(leases, each.id()))
             .max()
             .orElse(0),
         memoryQuotaBytes,

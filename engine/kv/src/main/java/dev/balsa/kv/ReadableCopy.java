@@ -4,7 +4,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.statefiles.CorruptFileException;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.LinkedHashSet;

@@ -59,7 +59,8 @@ public final class RecentCounts {
         earlier == null
             ? pairs.count(keys, budget)
             : earlier.count - pairs.count(new KeyRange(earlier.keys.from(), keys.from()), budget);
-    RangeResponse response = Ranges.evaluate(pairs, view.revision(), request, count, budget);
+    RangeResponse response =
+        RangeEvaluator.evaluate(pairs, view.revision(), request, count, budget);
     if (response.more()
         && request.key().length() + request.rangeEnd().length() <= BOUNDS_BYTES_MAX) {
       // The keys of a request may share their array with the rest of its message.

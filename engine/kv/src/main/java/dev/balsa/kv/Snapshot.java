@@ -11,7 +11,7 @@ import dev.balsa.kv.history.History;
 import dev.balsa.kv.history.HistorySnapshot;
 import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.table.Mark;
+import dev.balsa.kv.table.BlockMark;
 import dev.balsa.kv.table.Table;
 import dev.balsa.kv.table.TableName;
 import dev.balsa.kv.table.TableSet;
@@ -49,7 +49,7 @@ public final class Snapshot {
    * With tables, there is no history and no group. Instead, the head ends with the leases' totals,
    * the history's totals, and the number, size and hash of the pairs.
    *
-   * A Mark precedes the head and each group. The label of the head is empty. That of a group has the
+   * A BlockMark precedes the head and each group. The label of the head is empty. That of a group has the
    * number of pairs before it and through it, and whether it is the last group.
    *
    * The checksum detects corruption after writing. The state hash is recomputed from the decoded
@@ -106,7 +106,7 @@ public final class Snapshot {
   }
 
   private static void writeMarked(Bytes label, Bytes block, SnapshotOutput out) throws IOException {
-    out.buffer().raw(Mark.encode(FILE_ID, label, block)).raw(block);
+    out.buffer().raw(BlockMark.encode(FILE_ID, label, block)).raw(block);
     out.flushIfFull();
   }
 
@@ -173,7 +173,7 @@ public final class Snapshot {
 
   /** Skips a mark, and returns the length of its block. */
   private static int skipMark(SnapshotInput in) throws IOException {
-    for (int i = 0; i < Mark.LENGTH_OFFSET; i++) {
+    for (int i = 0; i < BlockMark.LENGTH_OFFSET; i++) {
       in.octet();
     }
     Bytes body = in.bytes("a mark");

@@ -21,11 +21,11 @@ import dev.balsa.kv.table.BlockCache;
 import dev.balsa.kv.table.BlockingGuard;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.UnsupportedFormatException;
-import dev.balsa.log.files.CorruptFileException;
-import dev.balsa.log.files.DeletedFileException;
-import dev.balsa.log.files.StateFiles;
+import dev.balsa.log.statefiles.CorruptFileException;
+import dev.balsa.log.statefiles.DeletedFileException;
+import dev.balsa.log.statefiles.StateFiles;
 import dev.balsa.node.CommandClass;
-import dev.balsa.node.FileState;
+import dev.balsa.node.FileBackedState;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.StateMachine;
 import java.io.IOException;
@@ -102,7 +102,7 @@ public final class Store implements StateMachine {
     try {
       Command command = Commands.decode(entry.payload());
       RequestBudget budget = RequestBudget.of(command, view);
-      StoreView.Trial done = new Changes(view, budget).apply(command, entry.index());
+      StoreView.Trial done = new CommandExecutor(view, budget).apply(command, entry.index());
       StoreView after = done.after();
       Response response = done.response();
       if (command.waiterId() != 0
@@ -139,7 +139,7 @@ public final class Store implements StateMachine {
     RestoreRequest restoring = view.control().restoring();
     if (restoring != null) {
       Draft draft = new Draft(view);
-      new ControlChanges(view, draft).completeRestore(restoring, entry.term());
+      new ControlCommands(view, draft).completeRestore(restoring, entry.term());
       view = draft.published(entry.index());
       restoreListener.accept(new StartingPoint(view.revision(), entry.term()));
       notifyListeners();
@@ -182,7 +182,7 @@ public final class Store implements StateMachine {
   }
 
   @Override
-  public FileState fileState() {
+  public FileBackedState fileBackedState() {
     return tables;
   }
 

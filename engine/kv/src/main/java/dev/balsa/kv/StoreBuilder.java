@@ -9,11 +9,11 @@ import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.table.TableSettings;
-import dev.balsa.log.files.FileDrafts;
-import dev.balsa.log.files.FileList;
-import dev.balsa.log.files.StateDirectory;
+import dev.balsa.log.statefiles.FileDrafts;
+import dev.balsa.log.statefiles.FileList;
+import dev.balsa.log.statefiles.StateDirectory;
+import dev.balsa.node.FileBackedState;
 import dev.balsa.node.FileJob;
-import dev.balsa.node.FileState;
 import dev.balsa.node.FrozenState;
 import java.io.IOException;
 import java.util.List;
@@ -86,7 +86,7 @@ public final class StoreBuilder {
               .formatted(atSub, atRevision, view.revision()));
     }
     // A table covers whole revisions.
-    if (atRevision > view.revision() && tables.need() != FileState.Need.NOTHING) {
+    if (atRevision > view.revision() && tables.need() != FileBackedState.Need.NOTHING) {
       spill();
     }
     KeyValue old = view.tree().find(key);

@@ -8,13 +8,13 @@ import dev.balsa.kv.history.History;
 import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.table.Mark;
+import dev.balsa.kv.table.BlockMark;
 import dev.balsa.kv.table.Table;
 import dev.balsa.kv.table.TableName.Kind;
 import dev.balsa.kv.table.TableSet;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.kv.tree.Tree;
-import dev.balsa.log.files.StateFiles;
+import dev.balsa.log.statefiles.StateFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,7 +47,8 @@ public final class StoreSalvage {
 
   /**
    * Returns the store. A command that needs an unreadable part throws {@link
-   * dev.balsa.log.files.CorruptFileException} and changes nothing. The store must not be frozen.
+   * dev.balsa.log.statefiles.CorruptFileException} and changes nothing. The store must not be
+   * frozen.
    */
   public Store store() {
     return store;
@@ -78,9 +79,9 @@ public final class StoreSalvage {
    *
    * @param content bytes that contain the store's snapshot at any position
    */
-  public void restoreRemains(Mark.Source content, long sizeBytes) throws IOException {
-    List<Mark> marks = new ArrayList<>();
-    Mark.scan(content, sizeBytes, Snapshot.FILE_ID, marks::add);
+  public void restoreRemains(BlockMark.Source content, long sizeBytes) throws IOException {
+    List<BlockMark> marks = new ArrayList<>();
+    BlockMark.scan(content, sizeBytes, Snapshot.FILE_ID, marks::add);
     byte[] bytes =
         marks.isEmpty() || !marks.getFirst().label().isEmpty()
             ? null
@@ -126,7 +127,7 @@ public final class StoreSalvage {
   }
 
   private StoreView readGroups(
-      List<Mark> marks, Mark.Source content, long revisionMin, ControlState control)
+      List<BlockMark> marks, BlockMark.Source content, long revisionMin, ControlState control)
       throws IOException {
     Tree pairs = Tree.EMPTY;
     long revision = revisionMin;
@@ -134,7 +135,7 @@ public final class StoreSalvage {
     long count = 0;
     Bytes nextKey = Bytes.EMPTY;
     boolean hasLastGroup = false;
-    for (Mark mark : marks) {
+    for (BlockMark mark : marks) {
       byte[] group = mark.label().isEmpty() || hasLastGroup ? null : mark.read(content);
       if (group == null) {
         continue;

@@ -11,10 +11,10 @@ import dev.balsa.kv.keys.VersionSpill;
 import dev.balsa.kv.table.TableName.Kind;
 import dev.balsa.kv.table.TableSet;
 import dev.balsa.kv.table.TableSettings;
-import dev.balsa.log.files.NewFiles;
-import dev.balsa.log.files.StateFiles;
+import dev.balsa.log.statefiles.NewFiles;
+import dev.balsa.log.statefiles.StateFiles;
+import dev.balsa.node.FileBackedState;
 import dev.balsa.node.FileJob;
-import dev.balsa.node.FileState;
 import dev.balsa.node.FrozenState;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * #maintenance} returns the jobs that merge and clean the tables of the last durable snapshot. See
  * docs/design/store.md#spills.
  */
-final class StoreTables implements FileState {
+final class StoreTables implements FileBackedState {
   /** Commands wait for a spill when memory holds this many times the usual distance. */
   private static final int PAUSE_DISTANCES = 3;
 

@@ -21,7 +21,7 @@ import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.kv.table.TableSet;
 import dev.balsa.kv.tree.ImmutableTreeMap;
-import dev.balsa.log.files.StateFiles;
+import dev.balsa.log.statefiles.StateFiles;
 import dev.balsa.node.FrozenState;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -376,7 +376,7 @@ public final class StoreView implements FrozenState {
    *     canceled
    */
   public RangeResponse range(RangeRequest request, RequestBudget budget) {
-    return new Changes(this, budget).run(request).as(RangeResponse.class);
+    return new CommandExecutor(this, budget).run(request).as(RangeResponse.class);
   }
 
   /**
@@ -391,7 +391,7 @@ public final class StoreView implements FrozenState {
     if (!request.isReadOnly()) {
       throw new IllegalArgumentException("a transaction that writes must be proposed: " + request);
     }
-    return new Changes(this, budget).run(request).as(TxnResponse.class);
+    return new CommandExecutor(this, budget).run(request).as(TxnResponse.class);
   }
 
   /**
@@ -399,10 +399,10 @@ public final class StoreView implements FrozenState {
    * view nor its store changes, so an application can test writes before proposing them.
    */
   public Trial attempt(Request request) {
-    Changes changes = new Changes(this, RequestBudget.unlimited());
-    Response response = changes.run(request);
+    CommandExecutor executor = new CommandExecutor(this, RequestBudget.unlimited());
+    Response response = executor.run(request);
     return new Trial(
-        response, response instanceof ErrorResponse ? this : changes.published(appliedIndex));
+        response, response instanceof ErrorResponse ? this : executor.published(appliedIndex));
   }
 
   /**

@@ -20,11 +20,11 @@ import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.table.BlockCache;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.disk.FileDisk;
-import dev.balsa.log.files.FileDrafts;
-import dev.balsa.log.files.FileList;
-import dev.balsa.log.files.StateDirectory;
+import dev.balsa.log.statefiles.FileDrafts;
+import dev.balsa.log.statefiles.FileList;
+import dev.balsa.log.statefiles.StateDirectory;
+import dev.balsa.node.FileBackedState;
 import dev.balsa.node.FileJob;
-import dev.balsa.node.FileState;
 import dev.balsa.testing.CampaignOnly;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -136,7 +136,7 @@ class CommandTimeTest {
     RequestBudget budget =
         RequestBudget.of(Fixtures.command(request, StoreLimits.DEFAULT), store.view());
     long start = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-    Response response = new Changes(store.view(), budget).run(request);
+    Response response = new CommandExecutor(store.view(), budget).run(request);
     long millis =
         (ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - start) / 1_000_000;
     String outcome =
@@ -172,7 +172,7 @@ class CommandTimeTest {
       apply(
           new TxnRequest(
               List.of(), IntStream.range(first, first + 100).mapToObj(write).toList(), List.of()));
-      if (store.fileState().need() != FileState.Need.NOTHING || first + 100 >= count) {
+      if (store.fileBackedState().need() != FileBackedState.Need.NOTHING || first + 100 >= count) {
         spill(directory);
       }
     }
@@ -187,7 +187,7 @@ class CommandTimeTest {
   }
 
   private void spill(StateDirectory directory) throws IOException {
-    FileState state = store.fileState();
+    FileBackedState state = store.fileBackedState();
     for (FileJob job = state.spill(); job != null; job = state.maintenance(List.of())) {
       try (FileDrafts out = directory.newFiles()) {
         boolean more = true;

@@ -8,7 +8,7 @@ import dev.balsa.kv.auth.User;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.disk.FileDisk;
-import dev.balsa.log.files.StateDirectory;
+import dev.balsa.log.statefiles.StateDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

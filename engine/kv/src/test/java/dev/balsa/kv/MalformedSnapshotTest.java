@@ -17,7 +17,7 @@ import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
 import dev.balsa.kv.requests.PutRequest;
-import dev.balsa.kv.table.Mark;
+import dev.balsa.kv.table.BlockMark;
 import dev.balsa.testing.FaultsTest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -196,7 +196,7 @@ class MalformedSnapshotTest {
 
   /** Writes a mark whose block is long enough for all that follows. */
   private static ByteWriter mark(ByteWriter out) {
-    return out.raw(Mark.encode(0, Bytes.EMPTY, Bytes.wrap(new byte[100])));
+    return out.raw(BlockMark.encode(0, Bytes.EMPTY, Bytes.wrap(new byte[100])));
   }
 
   private static ByteWriter pair(

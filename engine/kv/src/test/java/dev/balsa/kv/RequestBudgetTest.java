@@ -129,7 +129,7 @@ class RequestBudgetTest {
         for (int keys = 1; keys <= 10_000; keys = keys * 2) {
           Command command = Fixtures.command(request, Fixtures.limits(1 << 20, keys));
           Response actual =
-              new Changes(before.view(), RequestBudget.of(command, before.view()))
+              new CommandExecutor(before.view(), RequestBudget.of(command, before.view()))
                   .run(command.request());
           if (actual.equals(TOO_MANY)) {
             assertThat(allowed).as("%s with %d keys", request, keys).isFalse();

@@ -98,7 +98,7 @@ class RequestCostTest {
       StoreView view = log.store.view();
       RequestBudget budget = RequestBudget.of(Fixtures.command(request, StoreLimits.DEFAULT), view);
       long before = cache.misses();
-      Response response = new Changes(view, budget).run(request);
+      Response response = new CommandExecutor(view, budget).run(request);
       return new Work(response, cache.misses() - before, budget.visits());
     }
   }

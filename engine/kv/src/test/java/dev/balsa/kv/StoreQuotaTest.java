@@ -172,19 +172,19 @@ class StoreQuotaTest {
 
   @Test
   void alarmsAreLimited() {
-    for (int i = 0; i < 2 * ControlChanges.ALARMS_MAX; i++) {
+    for (int i = 0; i < 2 * ControlCommands.ALARMS_MAX; i++) {
       apply(new AlarmRequest(AlarmRequest.Action.ACTIVATE, i, Alarm.Type.CORRUPT));
     }
-    assertThat(log.store.view().alarms()).hasSize(ControlChanges.ALARMS_MAX);
+    assertThat(log.store.view().alarms()).hasSize(ControlCommands.ALARMS_MAX);
   }
 
   @Test
   void memberAttributesAreLimited() {
-    for (int id = 1; id <= 2 * ControlChanges.MEMBERS_MAX; id++) {
+    for (int id = 1; id <= 2 * ControlCommands.MEMBERS_MAX; id++) {
       apply(new MemberAttributesRequest(new MemberAttributes(id, "", List.of("u"), List.of())));
     }
     apply(new MemberAttributesRequest(new MemberAttributes(999, "started", List.of(), List.of())));
-    assertThat(log.store.view().members().size()).isEqualTo(ControlChanges.MEMBERS_MAX + 1);
+    assertThat(log.store.view().members().size()).isEqualTo(ControlCommands.MEMBERS_MAX + 1);
   }
 
   @Test

@@ -16,7 +16,7 @@ import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.table.MemoryFiles;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.disk.FileDisk;
-import dev.balsa.log.files.StateDirectory;
+import dev.balsa.log.statefiles.StateDirectory;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -19,7 +19,7 @@ import dev.balsa.kv.table.BlockCache;
 import dev.balsa.kv.table.BlockingGuard;
 import dev.balsa.kv.table.MemoryFiles;
 import dev.balsa.kv.table.TableSettings;
-import dev.balsa.node.FileState.Need;
+import dev.balsa.node.FileBackedState.Need;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -68,7 +68,7 @@ class StoreTablesTest {
   }
 
   private Need need() {
-    return member.store.fileState().need();
+    return member.store.fileBackedState().need();
   }
 
   private void catchUp(TableMember lagging) {
@@ -231,7 +231,7 @@ class StoreTablesTest {
 
     assertThatThrownBy(() -> other.restore(new ByteArrayInputStream(stream)))
         .hasMessageContaining("without its tables");
-    other.fileState().open(new MemoryFiles().list());
+    other.fileBackedState().open(new MemoryFiles().list());
     assertThatThrownBy(() -> other.restore(new ByteArrayInputStream(stream)))
         .hasMessageContaining("has 1 keys, but its tables have 0");
   }

@@ -2,9 +2,9 @@ package dev.balsa.kv;
 
 import dev.balsa.kv.table.MemoryFiles;
 import dev.balsa.kv.table.TableSettings;
-import dev.balsa.log.files.StateFiles;
+import dev.balsa.log.statefiles.StateFiles;
+import dev.balsa.node.FileBackedState;
 import dev.balsa.node.FileJob;
-import dev.balsa.node.FileState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -34,13 +34,13 @@ public final class TableMember {
       throw new UncheckedIOException(failed);
     }
     frozenStream = out.toByteArray();
-    spill = store.fileState().spill();
+    spill = store.fileBackedState().spill();
   }
 
   /** Completes the unfinished snapshot, if there is one with tables. */
   public void spill() {
     if (spill != null) {
-      store.fileState().use(files.run(spill), spill);
+      store.fileBackedState().use(files.run(spill), spill);
       durableStream = frozenStream;
       spill = null;
     }
@@ -48,7 +48,7 @@ public final class TableMember {
 
   /** Runs jobs until none is due. */
   public void maintain() {
-    FileState state = store.fileState();
+    FileBackedState state = store.fileBackedState();
     for (FileJob job; (job = state.maintenance(List.of())) != null; ) {
       state.use(files.run(job), job);
     }
@@ -64,14 +64,14 @@ public final class TableMember {
     }
     spill();
     maintain();
-    if (store.fileState().need() != FileState.Need.NOTHING) {
+    if (store.fileBackedState().need() != FileBackedState.Need.NOTHING) {
       freeze();
     }
   }
 
   /** Restores the newest durable snapshot of a member, which may be this one. */
   public void restore(TableMember source) throws IOException {
-    FileState state = store.fileState();
+    FileBackedState state = store.fileBackedState();
     List<String> chosen = state.choose(files.list().names(), source.files.list().names());
     StateFiles installed = files.install(chosen, source.files);
     state.open(installed);

@@ -1,14 +1,14 @@
 package dev.balsa.node;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.log.files.NewFiles;
+import dev.balsa.log.statefiles.NewFiles;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Background work that writes files of a {@link FileState}. One thread at a time calls its methods.
- * A job may be abandoned after any step, so it must not change the state machine.
+ * Background work that writes files of a {@link FileBackedState}. One thread at a time calls its
+ * methods. A job may be abandoned after any step, so it must not change the state machine.
  */
 public interface FileJob {
   /**
@@ -28,9 +28,9 @@ public interface FileJob {
   long remainingBytes();
 
   /**
-   * Returns a query for {@link FileState#part} on another member, or null if the job can make its
-   * next step without one. Called after each step of a {@linkplain FileState#rebuild rebuilding
-   * job}.
+   * Returns a query for {@link FileBackedState#part} on another member, or null if the job can make
+   * its next step without one. Called after each step of a {@linkplain FileBackedState#rebuild
+   * rebuilding job}.
    */
   default @Nullable Bytes query() {
     return null;

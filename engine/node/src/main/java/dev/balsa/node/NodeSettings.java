@@ -42,11 +42,11 @@ public record NodeSettings(
   public static final int ENTRIES_BETWEEN_HASHES_DEFAULT = 1024;
 
   /**
-   * The settings for a state machine with a {@link FileState}.
+   * The settings for a state machine with a {@link FileBackedState}.
    *
    * @param deleteAfterMillis how long a replaced file is kept after its last read, unless the disk
    *     is full; 0 to 600,000; the default is 10,000
-   * @param snapshotDelayMillis the delay of a {@link FileState.Need#EVENTUAL_SNAPSHOT}; 0 to
+   * @param snapshotDelayMillis the delay of a {@link FileBackedState.Need#EVENTUAL_SNAPSHOT}; 0 to
    *     600,000; the default is 10,000
    * @param slowReadMicros the duration of the applier's reads at which prefetching starts; 0
    *     (always prefetch) to 1,000,000; the default is 100

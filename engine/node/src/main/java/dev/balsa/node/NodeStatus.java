@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     each voter to respond to its vote requests; otherwise empty
  * @param messagesDropped the number of peer messages dropped because the queue was full
  * @param paused whether the state machine applies no entries until its files have been written; see
- *     {@link FileState.Need#PAUSE}
+ *     {@link FileBackedState.Need#PAUSE}
  * @param repair the problem with the state files, or null if there is none
  * @param levels the cluster level and the builds of the members
  */

@@ -114,7 +114,7 @@ public interface StateMachine {
    * Returns the part of the state that is stored in files, or null if a snapshot's stream always
    * contains the entire state. Must return the same object every time. Thread-safe.
    */
-  default @Nullable FileState fileState() {
+  default @Nullable FileBackedState fileBackedState() {
     return null;
   }
 

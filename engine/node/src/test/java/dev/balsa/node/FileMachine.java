@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
-import dev.balsa.log.files.NewFiles;
-import dev.balsa.log.files.StateFiles;
+import dev.balsa.log.statefiles.NewFiles;
+import dev.balsa.log.statefiles.StateFiles;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * A {@link ListMachine} that moves its commands to files, named {@code part-FIRST-ID}. A file has a
  * checksum and one command per line. The snapshot's stream has only the number of commands.
  */
-public class FileMachine extends ListMachine implements FileState {
+public class FileMachine extends ListMachine implements FileBackedState {
   /** A command that reads all files before it is recorded. */
   public static final String SCAN = "scan";
 
@@ -114,7 +114,7 @@ public class FileMachine extends ListMachine implements FileState {
   }
 
   @Override
-  public FileState fileState() {
+  public FileBackedState fileBackedState() {
     return this;
   }
 

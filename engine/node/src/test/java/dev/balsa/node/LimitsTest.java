@@ -7,7 +7,7 @@ import dev.balsa.core.Configuration;
 import dev.balsa.core.Settings;
 import dev.balsa.node.NodeLimits.Queues;
 import dev.balsa.node.NodeLimits.Timeouts;
-import dev.balsa.node.turns.Quota;
+import dev.balsa.node.agents.Quota;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -14,10 +14,10 @@ import dev.balsa.core.RoleName;
 import dev.balsa.core.Settings;
 import dev.balsa.node.PeerMessage.ForwardedProposal;
 import dev.balsa.node.RequestException.NotDone;
+import dev.balsa.node.agents.ApplierMessage;
+import dev.balsa.node.agents.ApplierMessage.Failed;
+import dev.balsa.node.agents.NodeRequest.Proposal;
 import dev.balsa.node.driver.OpenRequests;
-import dev.balsa.node.turns.ApplierMessage;
-import dev.balsa.node.turns.ApplierMessage.Failed;
-import dev.balsa.node.turns.NodeRequest.Proposal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -37,13 +37,13 @@ class OneWriteInFlightTest {
 
   private void lead(OpenRequests requests) {
     requests.changed(0, new Effect.RoleChanged(RoleName.LEADER, 5));
-    turned(/* durableIndex= */ 0, /* uncommittedBytes= */ 0);
+    afterTurn(/* durableIndex= */ 0, /* uncommittedBytes= */ 0);
   }
 
   /** Reports a turn of a leader whose log ends at index 1. */
-  private void turned(long durableIndex, long uncommittedBytes) {
+  private void afterTurn(long durableIndex, long uncommittedBytes) {
     var configuration = new ConfigurationAt(0, settings.configuration());
-    requests.turned(
+    requests.afterTurn(
         new CoreStatus(
             RoleName.LEADER,
             5,
@@ -78,7 +78,7 @@ class OneWriteInFlightTest {
     dispatch(1);
     assertThat(events).containsExactly(new Event.Read(2));
     events.clear();
-    turned(/* durableIndex= */ 1, /* uncommittedBytes= */ 0);
+    afterTurn(/* durableIndex= */ 1, /* uncommittedBytes= */ 0);
     dispatch(2);
     assertThat(events)
         .containsExactly(
@@ -107,11 +107,11 @@ class OneWriteInFlightTest {
     Settings small = new Settings(400, 80, 4000, 1024, 4096, 4096, 4096, 10);
     requests = Requests.table(settings.withConsensus(small), transport, toApplier);
     lead(requests);
-    turned(/* durableIndex= */ 1, /* uncommittedBytes= */ 0);
+    afterTurn(/* durableIndex= */ 1, /* uncommittedBytes= */ 0);
     events.clear();
     requests.add(0, 2, new ForwardedProposal(1, commands("x".repeat(3000))), events);
     requests.add(0, 3, new ForwardedProposal(1, commands("y".repeat(3000))), events);
-    turned(/* durableIndex= */ 1, /* uncommittedBytes= */ 3000);
+    afterTurn(/* durableIndex= */ 1, /* uncommittedBytes= */ 3000);
     dispatch(2499);
     assertThat(events).hasSize(1);
     dispatch(2500);

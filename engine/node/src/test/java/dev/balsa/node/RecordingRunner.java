@@ -1,6 +1,6 @@
 package dev.balsa.node;
 
-import dev.balsa.node.turns.AgentRunner;
+import dev.balsa.node.agents.AgentRunner;
 
 /** A runner that runs no agent and only reports wake-ups. */
 public record RecordingRunner(Runnable woken) implements AgentRunner {

@@ -20,7 +20,7 @@ import dev.balsa.etcd.session.KeepSessionAliveRequest;
 import dev.balsa.etcd.session.OpenSessionRequest;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.requests.PutRequest;
-import dev.balsa.log.files.StateFiles;
+import dev.balsa.log.statefiles.StateFiles;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.net.tls.TlsFiles;

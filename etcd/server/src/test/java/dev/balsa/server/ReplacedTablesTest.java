@@ -63,11 +63,12 @@ class ReplacedTablesTest {
         client.callOk("Maintenance/Snapshot", "");
       }
       RaftNode node = ServedMember.of(member, events).node();
-      assertThat(node.fileStatus().writtenBytes())
+      assertThat(node.stateFileStats().writtenBytes())
           .as("merges have replaced tables")
-          .isGreaterThan(node.fileStatus().sizeBytes());
+          .isGreaterThan(node.stateFileStats().sizeBytes());
 
-      Await.until("the replaced tables are deleted", () -> node.fileStatus().unlistedBytes() == 0);
+      Await.until(
+          "the replaced tables are deleted", () -> node.stateFileStats().unlistedBytes() == 0);
       Await.until(
           "no deleted file is open",
           () -> openFiles(directory).stream().noneMatch(name -> name.endsWith("(deleted)")));

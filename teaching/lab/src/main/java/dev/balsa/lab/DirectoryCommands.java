@@ -2,8 +2,8 @@ package dev.balsa.lab;
 
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.lab.check.NodeView;
-import dev.balsa.lab.mirror.DirectorySettings;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.DirectorySettings;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.process.ProcessRecord;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.script.Directory;

@@ -1,7 +1,7 @@
 package dev.balsa.lab;
 
-import dev.balsa.lab.mirror.DirectorySettings;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.DirectorySettings;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.submission.Course;
 import dev.balsa.lab.submission.Student;
 import dev.balsa.server.ExitCode;

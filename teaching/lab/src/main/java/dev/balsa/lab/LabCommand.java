@@ -1,8 +1,8 @@
 package dev.balsa.lab;
 
 import dev.balsa.lab.guide.GuidedRun;
-import dev.balsa.lab.mirror.DirectorySettings;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.DirectorySettings;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.page.BuiltPage;
 import dev.balsa.lab.page.Observation;
 import dev.balsa.lab.page.PageServer;

@@ -1,6 +1,6 @@
 package dev.balsa.lab;
 
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.submission.Course;
 import dev.balsa.lab.submission.Student;
 import dev.balsa.lab.transcript.Assignment;

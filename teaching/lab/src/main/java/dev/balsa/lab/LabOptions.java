@@ -1,6 +1,6 @@
 package dev.balsa.lab;
 
-import dev.balsa.lab.mirror.DirectorySettings;
+import dev.balsa.lab.nodefiles.DirectorySettings;
 import dev.balsa.lab.script.RunPlan;
 import dev.balsa.lab.transcript.Assignment;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.balsa.lab;
 
 import dev.balsa.faults.Launch;
-import dev.balsa.lab.mirror.ConsoleLog;
-import dev.balsa.lab.mirror.DirectorySettings;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.ConsoleLog;
+import dev.balsa.lab.nodefiles.DirectorySettings;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.page.Recording;
 import dev.balsa.lab.process.BusyException;
 import dev.balsa.lab.process.LabNodes;

@@ -77,7 +77,7 @@ class DemoClientTest {
   }
 
   @Test
-  void lc25_firstTwoLeadersWriteFirstAndSecondValue() {
+  void firstTwoLeadersWriteFirstAndSecondValue() {
     try (DemoClient one = client(0);
         DemoClient two = client(0)) {
       one.setLeaderTerm(1);
@@ -92,7 +92,7 @@ class DemoClientTest {
   }
 
   @Test
-  void s10_thirdLeaderWritesNothing() {
+  void thirdLeaderWritesNothing() {
     cell.set("second");
     try (DemoClient client = client(0)) {
       client.setLeaderTerm(3);
@@ -106,7 +106,7 @@ class DemoClientTest {
   }
 
   @Test
-  void lc31_followerWritesNothing() {
+  void followerWritesNothing() {
     try (DemoClient client = client(0)) {
       client.setLeaderTerm(0);
     }
@@ -130,7 +130,7 @@ class DemoClientTest {
   }
 
   @Test
-  void s4_leadershipLostDuringPauseWritesNothing() {
+  void leadershipLostDuringPauseWritesNothing() {
     try (DemoClient client = client(600_000)) {
       client.setLeaderTerm(1);
       client.setLeaderTerm(0);
@@ -164,7 +164,7 @@ class DemoClientTest {
   }
 
   @Test
-  void s9_retriesInNextTermAfterRejection() {
+  void retriesInNextTermAfterRejection() {
     cell.trouble =
         new RejectedException(RejectedException.Reason.UNAVAILABLE, "there is no leader");
     try (DemoClient client = client(0)) {

@@ -3,8 +3,8 @@ package dev.balsa.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.lab.mirror.DirectorySettings;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.DirectorySettings;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.server.ExitCode;
 import dev.balsa.testing.Ports;
@@ -102,7 +102,7 @@ class LabCommandTest {
   }
 
   @Test
-  void lc51_runningNodeBlocksRunAndReset() throws IOException {
+  void runningNodeBlocksRunAndReset() throws IOException {
     new ProcessRegistry(directory).register(1);
     assertThat(lab("--auto", "--dir", directory.toString()))
         .isEqualTo(ExitCode.SECOND_COPY.number());

@@ -19,7 +19,7 @@ import dev.balsa.lab.check.LeadershipChecks;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.check.Outcome;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.process.BusyException;
 import dev.balsa.lab.process.LabNodes;
 import dev.balsa.lab.script.Poll;

@@ -8,7 +8,7 @@ import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.workload.TextRequests;
 import dev.balsa.lab.check.NodeFiles;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.process.LabNodes;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.server.ExitCode;
@@ -108,7 +108,7 @@ class LabNodeTest {
 
   @Test
   @SystemTest
-  void s11_nodeExitsWhenParentClosesStdin() throws Exception {
+  void nodeExitsWhenParentClosesStdin() throws Exception {
     Layout layout = layout();
     try (LocalCluster cluster =
         new LabNodes(layout, Launch.java(NodeMain.class), List.of()).cluster()) {
@@ -121,7 +121,7 @@ class LabNodeTest {
   }
 
   @Test
-  void lc08_unknownNodeCreatesNoFiles() throws Exception {
+  void unknownNodeCreatesNoFiles() throws Exception {
     LabNodeArguments arguments = new LabNodeArguments();
     arguments.directory = directory.resolve("lab");
     arguments.node = 4;

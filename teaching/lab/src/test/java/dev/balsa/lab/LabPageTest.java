@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.page.LabActions;
 import dev.balsa.lab.page.Observation;
 import dev.balsa.lab.page.PageServer;

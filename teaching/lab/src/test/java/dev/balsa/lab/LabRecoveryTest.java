@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.faults.ChildProcess;
 import dev.balsa.faults.Signals;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.process.ProcessRecord;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.script.LabCluster;

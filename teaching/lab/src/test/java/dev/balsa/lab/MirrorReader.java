@@ -3,7 +3,7 @@ package dev.balsa.lab;
 import dev.balsa.lab.check.FileFormatChecks;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.Outcome;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -17,7 +17,7 @@ class NodeProgressTest {
   }
 
   @Test
-  void lc53_explainsEachCase() {
+  void explainsEachCase() {
     assertThat(verdict(LEADER)).contains("It is the leader");
     assertThat(verdict(new NodeView(2, "follower", 3, 1, 10, 9, 9, 40))).contains("not behind");
     assertThat(verdict(new NodeView(2, "follower", 3, 1, 5, 4, 4, 40)))
@@ -33,7 +33,7 @@ class NodeProgressTest {
   }
 
   @Test
-  void lc53_reportsIndexesAndLastContact() {
+  void reportsIndexesAndLastContact() {
     assertThat(
             NodeProgress.of(
                 2, Map.of(1L, LEADER, 2L, new NodeView(2, "follower", 3, 1, 7, 6, 5, 40))))

@@ -167,7 +167,7 @@ final class Digest {
       }
       case Effect.Removed removed -> add(56, removed.index(), 0);
       case Effect.EntriesLost lost -> add(57, lost.matchIndex(), lost.leader());
-      case Effect.Noted noted -> add(noted.mark().text());
+      case Effect.Noted noted -> add(noted.path().text());
     }
   }
 

@@ -243,7 +243,7 @@ final class Machine {
     pendingEvents.clear();
     List<Effect> effects = running.step(localNanos(world.nowNanos()), events);
     world.emit(new WorldEvent.Turned(id, events, effects));
-    world.safety().turned(id, effects);
+    world.safety().afterTurn(id, effects);
     for (Effect effect : effects) {
       execute(effect);
     }
@@ -258,7 +258,7 @@ final class Machine {
           world.network().send(id, send.to(), Objects.requireNonNull(disk.snapshot()));
       case Effect.ToStateMachine ignored -> {}
       case Effect.ToClient ignored -> {}
-      case Effect.Noted noted -> world.mark(noted.mark().text());
+      case Effect.Noted noted -> world.mark(noted.path().text());
       case Effect.ToObserver ignored -> {}
     }
   }

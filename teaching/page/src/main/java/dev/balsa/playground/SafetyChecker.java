@@ -99,7 +99,7 @@ final class SafetyChecker {
   }
 
   /** Called after each turn of a member's core. */
-  void turned(long member, List<Effect> effects) {
+  void afterTurn(long member, List<Effect> effects) {
     View view = view(member);
     for (Effect effect : effects) {
       switch (effect) {

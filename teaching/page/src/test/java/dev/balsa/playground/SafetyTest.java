@@ -142,7 +142,7 @@ final class SafetyTest {
   }
 
   private void turn(long member, Effect... effects) {
-    safety.turned(member, List.of(effects));
+    safety.afterTurn(member, List.of(effects));
   }
 
   private static Effect lead(long term) {

@@ -2,7 +2,7 @@ package dev.balsa.playground;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.core.Mark;
+import dev.balsa.core.RarePath;
 import dev.balsa.testing.FaultsTest;
 import java.util.EnumSet;
 import java.util.List;
@@ -30,18 +30,18 @@ final class SeedsTest {
           "timeout-now request ignored");
 
   /** The marks that only membership changes produce. */
-  private static final Set<Mark> OF_MEMBERSHIP =
+  private static final Set<RarePath> OF_MEMBERSHIP =
       EnumSet.of(
-          Mark.CAMPAIGN_WITHOUT_VOTE,
-          Mark.CHANGE_CAUGHT_UP,
-          Mark.CHANGE_REPLACED,
-          Mark.CHANGE_TAKEN_OVER,
-          Mark.CHANGE_WAITS,
-          Mark.CONFIGURATION_TRUNCATED,
-          Mark.DEPARTED_KNOWS,
-          Mark.DEPARTED_SILENT,
-          Mark.LEADER_LEFT,
-          Mark.PRE_VOTE_OF_REMOVED);
+          RarePath.CAMPAIGN_WITHOUT_VOTE,
+          RarePath.CHANGE_CAUGHT_UP,
+          RarePath.CHANGE_REPLACED,
+          RarePath.CHANGE_TAKEN_OVER,
+          RarePath.CHANGE_WAITS,
+          RarePath.CONFIGURATION_TRUNCATED,
+          RarePath.DEPARTED_KNOWS,
+          RarePath.DEPARTED_SILENT,
+          RarePath.LEADER_LEFT,
+          RarePath.PRE_VOTE_OF_REMOVED);
 
   private static final List<String> OF_FULL_DISKS =
       List.of(
@@ -87,7 +87,7 @@ final class SeedsTest {
 
   @Test
   void seedsReachNearlyAllCoreMarks() {
-    Set<String> all = texts(EnumSet.allOf(Mark.class));
+    Set<String> all = texts(EnumSet.allOf(RarePath.class));
     Set<String> missed = new TreeSet<>(all);
     // This run has no snapshots, membership changes, full disks or leadership transfers.
     missed.removeIf(mark -> mark.contains("snapshot"));
@@ -100,8 +100,8 @@ final class SeedsTest {
     assertThat(missed).as("marks not reached").hasSizeLessThanOrEqualTo(6);
   }
 
-  private static Set<String> texts(Set<Mark> marks) {
-    return marks.stream().map(Mark::text).collect(Collectors.toSet());
+  private static Set<String> texts(Set<RarePath> marks) {
+    return marks.stream().map(RarePath::text).collect(Collectors.toSet());
   }
 
   @Test

@@ -44,7 +44,7 @@ final class ConventionsTest {
         "FileDisk|DataDirectory|Directory(Archive|Conversion|Lock)|StagedDirectory|LogBackup";
     // Logs, temporary files, and files that can be generated again.
     String notDurable =
-        "AsyncOutputStream|AuditFile|ServerLog|EtcdMirror|HttpPort|InstanceConfiguration"
+        "AsyncOutputStream|AuditFile|ServerLog|LiveImport|HttpPort|InstanceConfiguration"
             + "|DoctorCommand|TrainingRun|CheckFaultsCommand|SalvageReport"
             + "|PageCommand|CertCommand|SelfSignedCa|TlsFlags";
     classes()
@@ -71,7 +71,7 @@ final class ConventionsTest {
         .haveNameNotMatching(".*\\.(" + withoutData + ")(\\$.*)?")
         .should(
             avoid(
-                "they hide I/O errors, such as denied access; use FileChecks",
+                "they hide I/O errors, such as denied access; use StrictFiles",
                 "java.nio.file.Files#(exists|notExists|is(Directory|RegularFile|SymbolicLink))",
                 "java.nio.file.Files#is(Readable|Writable|Executable)",
                 "java.io.File#(exists|is(Directory|File)|can.*|list.*|length|lastModified)",

@@ -13,12 +13,12 @@ import dev.balsa.log.LogSettings;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.FixedIds;
 import dev.balsa.log.directory.KnownPeer;
-import dev.balsa.log.files.FileDrafts;
-import dev.balsa.log.files.FileList;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotFiles;
 import dev.balsa.log.snapshots.SnapshotReader;
 import dev.balsa.log.snapshots.SnapshotWriter;
+import dev.balsa.log.statefiles.FileDrafts;
+import dev.balsa.log.statefiles.FileList;
 import dev.balsa.node.Build;
 import dev.balsa.node.FileJob;
 import dev.balsa.node.FrozenState;
@@ -93,7 +93,7 @@ final class Directories {
       throws IOException {
     SnapshotFiles files = log.snapshots().files();
     FrozenState state = replica.freeze();
-    FileJob spill = replica.store.fileState().spill();
+    FileJob spill = replica.store.fileBackedState().spill();
     try (FileDrafts drafts = files.newFiles(false)) {
       while (spill != null && spill.step(drafts)) {}
       FileList list = spill == null ? null : files.list().replace(List.of(), drafts.finish());
@@ -103,7 +103,7 @@ final class Directories {
         writer.commit();
       }
       if (spill != null) {
-        replica.store.fileState().use(files.directory().open(files.list()), spill);
+        replica.store.fileBackedState().use(files.directory().open(files.list()), spill);
       }
     }
   }
@@ -113,7 +113,7 @@ final class Directories {
       throws IOException {
     Replica replica = new Replica(level, TableSettings.IN_MEMORY);
     try (SnapshotReader snapshot = log.snapshots().openNewest()) {
-      replica.store.fileState().open(snapshot.files().files());
+      replica.store.fileBackedState().open(snapshot.files().files());
       replica.machine.restore(snapshot.content());
       for (long index = snapshot.meta().index() + 1; index <= lastIndex; index++) {
         replica.apply(log.read(index, index, 1).getFirst());

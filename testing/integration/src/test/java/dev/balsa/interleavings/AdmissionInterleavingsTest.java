@@ -5,7 +5,7 @@ import static dev.balsa.interleavings.Schedule.concurrently;
 import static java.util.concurrent.Executors.callable;
 
 import dev.balsa.node.RequestLifecycle;
-import dev.balsa.node.turns.Quota;
+import dev.balsa.node.agents.Quota;
 import dev.balsa.server.rpc.WriteWindow;
 import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static dev.balsa.interleavings.Interleavings.explore;
 import static dev.balsa.interleavings.Schedule.concurrently;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.node.turns.Parker;
+import dev.balsa.node.agents.Parker;
 import dev.balsa.testing.FaultsTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

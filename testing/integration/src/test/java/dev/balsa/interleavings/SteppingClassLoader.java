@@ -34,7 +34,7 @@ import java.util.regex.Pattern;
 final class SteppingClassLoader extends ClassLoader {
   private static final Pattern REWRITTEN =
       Pattern.compile(
-          ".*[.$](CombiningGate|CompletionExecutor|CoreThread|DedicatedThread|EventLoop|Lifecycle"
+          ".*[.$](CombiningGate|CompletionExecutor|InlineRunner|DedicatedThread|EventLoop|Lifecycle"
               + "|Mailbox|Outbox|Parker|Quota|RequestLifecycle|Signal|WriteWindow"
               + "|Racy)(\\$.*)?");
 

@@ -1,7 +1,7 @@
 package dev.balsa.simulator;
 
+import dev.balsa.simulator.coverage.Coverage;
 import dev.balsa.simulator.invariants.InvariantViolation;
-import dev.balsa.simulator.marks.MarkCounts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +22,7 @@ public record Outcome(
     long events,
     long simulatedNanos,
     long operations,
-    MarkCounts marks) {
+    Coverage coverage) {
   boolean failed() {
     return broken != null;
   }

@@ -1,6 +1,6 @@
 package dev.balsa.simulator;
 
-import dev.balsa.simulator.marks.MarkCounts;
+import dev.balsa.simulator.coverage.Coverage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -13,7 +13,7 @@ public final class Report {
   private static final double NANOS_PER_HOUR = 3.6e12;
 
   private final List<FailedSeed> failures = new ArrayList<>();
-  private final MarkCounts marks = new MarkCounts();
+  private final Coverage coverage = new Coverage();
   private long seeds;
   private long failed;
   private long events;
@@ -27,7 +27,7 @@ public final class Report {
     events += outcome.events();
     operations += outcome.operations();
     simulatedNanos += outcome.simulatedNanos();
-    marks.addAll(outcome.marks());
+    coverage.addAll(outcome.coverage());
     if (outcome.broken() != null) {
       failed++;
       if (failures.size() < FAILURES_MAX) {
@@ -50,8 +50,8 @@ public final class Report {
     return List.copyOf(failures);
   }
 
-  MarkCounts marks() {
-    return marks;
+  Coverage coverage() {
+    return coverage;
   }
 
   public synchronized long events() {

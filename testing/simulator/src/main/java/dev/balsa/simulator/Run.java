@@ -95,7 +95,7 @@ public final class Run {
         world.events(),
         world.nowNanos(),
         clients.completed(),
-        world.marks());
+        world.coverage());
   }
 
   /** Heals a majority, and checks that it recovers. */

@@ -1,7 +1,7 @@
 package dev.balsa.simulator;
 
-import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.snapshots.SnapshotHeader;
+import dev.balsa.log.statefiles.ListedFile;
 import dev.balsa.simulator.disk.Inode;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;

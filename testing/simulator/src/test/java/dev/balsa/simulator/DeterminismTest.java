@@ -24,7 +24,9 @@ class DeterminismTest {
       Outcome again = run(seed);
       assertThat(again.digest()).as("digest of seed %d", seed).isEqualTo(once.digest());
       assertThat(again.events()).as("events of seed %d", seed).isEqualTo(once.events());
-      assertThat(again.marks().all()).as("marks of seed %d", seed).isEqualTo(once.marks().all());
+      assertThat(again.coverage().all())
+          .as("coverage of seed %d", seed)
+          .isEqualTo(once.coverage().all());
       digests.add(once.digest());
     }
     assertThat(digests).as("different seeds produce different runs").hasSize(SEEDS);

@@ -3,9 +3,9 @@ package dev.balsa.simulator;
 import dev.balsa.core.Configuration;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.SnapshotLimits;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.machine.DataLoss;
 import dev.balsa.simulator.machine.SimDataDirectory;
-import dev.balsa.simulator.marks.SimMarks;
 import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.simulator.plan.LeadershipPlan;
 import dev.balsa.simulator.plan.MembershipPlan;
@@ -84,6 +84,6 @@ public final class RejoinSteps {
 
   /** Returns the number of join requests rejected because the replaced member was still active. */
   public static long rejectedJoins(Scenario story) {
-    return story.times(SimMarks.JOIN_REQUESTED_EARLY);
+    return story.times(SimPaths.JOIN_REQUESTED_EARLY);
   }
 }

@@ -346,8 +346,8 @@ public final class Scenario {
   }
 
   /** Returns how often a rare event has occurred. */
-  public long times(String mark) {
-    return world.marks().count(mark);
+  public long times(String path) {
+    return world.coverage().count(path);
   }
 
   /** Starts a write on a member. */

@@ -3,8 +3,8 @@ package dev.balsa.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import dev.balsa.core.Mark;
-import dev.balsa.simulator.marks.SimMarks;
+import dev.balsa.core.RarePath;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.plan.LevelPlan;
 import dev.balsa.simulator.plan.Plan;
 import dev.balsa.testing.Effort;
@@ -53,7 +53,7 @@ class SeedsTest {
   private static final boolean ONLY_TABLES = Boolean.getBoolean("balsa.seeds.tables");
   private static final boolean ONLY_LEVELS = Boolean.getBoolean("balsa.seeds.levels");
   private static final int THREADS = 2;
-  private static final int MARKS_LEAST = 40;
+  private static final int PATHS_LEAST = 40;
   private static final int TIMES_EACH = 10;
 
   /** Marks that seeds do not reach, because they require a message from before a data loss. */
@@ -160,24 +160,24 @@ class SeedsTest {
 
   @Test
   void definesManyDistinctRareEvents() {
-    assertThat(marks()).hasSizeGreaterThanOrEqualTo(MARKS_LEAST).doesNotHaveDuplicates();
+    assertThat(paths()).hasSizeGreaterThanOrEqualTo(PATHS_LEAST).doesNotHaveDuplicates();
   }
 
   private static Map<String, Long> tooRare(Report report) {
     Map<String, Long> rare = new TreeMap<>();
-    for (String mark : ONLY_TABLES ? SimMarks.OF_TABLES : marks()) {
-      if (report.marks().count(mark) < TIMES_EACH) {
-        rare.put(mark, report.marks().count(mark));
+    for (String path : ONLY_TABLES ? SimPaths.OF_TABLES : paths()) {
+      if (report.coverage().count(path) < TIMES_EACH) {
+        rare.put(path, report.coverage().count(path));
       }
     }
     return rare;
   }
 
-  private static List<String> marks() {
-    List<String> all = new ArrayList<>(SimMarks.ALL);
-    all.addAll(SimMarks.OF_TABLES);
-    all.addAll(SimMarks.OF_LEVELS);
-    Arrays.stream(Mark.values()).map(Mark::text).forEach(all::add);
+  private static List<String> paths() {
+    List<String> all = new ArrayList<>(SimPaths.ALL);
+    all.addAll(SimPaths.OF_TABLES);
+    all.addAll(SimPaths.OF_LEVELS);
+    Arrays.stream(RarePath.values()).map(RarePath::text).forEach(all::add);
     all.removeAll(OUT_OF_REACH);
     return all;
   }

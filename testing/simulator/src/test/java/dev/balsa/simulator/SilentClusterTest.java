@@ -3,8 +3,8 @@ package dev.balsa.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Event;
-import dev.balsa.core.Mark;
 import dev.balsa.core.Message;
+import dev.balsa.core.RarePath;
 import dev.balsa.core.Settings;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeLimits;
@@ -185,7 +185,7 @@ class SilentClusterTest {
         cluster.disturb(disturbance);
         cluster.check(load, timing, target);
         if (disturbance.needsSnapshot()) {
-          assertThat(cluster.s.times(Mark.SNAPSHOT_INSTALLED.text())).isPositive();
+          assertThat(cluster.s.times(RarePath.SNAPSHOT_INSTALLED.text())).isPositive();
         }
       }
     }

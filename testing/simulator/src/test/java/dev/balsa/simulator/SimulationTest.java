@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.simulator.Simulation.Campaign;
 import dev.balsa.simulator.Simulation.Options;
+import dev.balsa.simulator.coverage.Coverage;
 import dev.balsa.simulator.invariants.InvariantViolation;
-import dev.balsa.simulator.marks.MarkCounts;
 import dev.balsa.simulator.plan.Plan;
 import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
@@ -81,13 +81,7 @@ class SimulationTest {
     Report report = new Report();
     Outcome broken =
         new Outcome(
-            7,
-            new InvariantViolation("some property", "some detail"),
-            0,
-            1,
-            1,
-            1,
-            new MarkCounts());
+            7, new InvariantViolation("some property", "some detail"), 0, 1, 1, 1, new Coverage());
     for (int i = 0; i < Report.FAILURES_MAX + 5; i++) {
       report.add(broken);
     }

@@ -139,7 +139,7 @@ public final class EventJson {
       case Effect.Removed removed -> line.number("index", removed.index());
       case Effect.EntriesLost lost ->
           line.number("match", lost.matchIndex()).number("leader", lost.leader());
-      case Effect.Noted noted -> line.text("what", noted.mark().text());
+      case Effect.Noted noted -> line.text("what", noted.path().text());
     };
   }
 

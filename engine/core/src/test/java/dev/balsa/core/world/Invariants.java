@@ -47,7 +47,7 @@ public final class Invariants {
     require(server.raft().term() >= server.disk().hardState().term(), "term decreased on restart");
   }
 
-  void turned(SimServer server, List<Effect> effects) {
+  void afterTurn(SimServer server, List<Effect> effects) {
     Raft raft = server.raft();
     long before = terms.getOrDefault(server.id(), 0L);
     terms.put(server.id(), raft.term());

@@ -4,8 +4,8 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Event;
-import dev.balsa.core.Mark;
 import dev.balsa.core.Message;
+import dev.balsa.core.RarePath;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.SnapshotMeta;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ public final class World {
   private final Schedule schedule = new Schedule();
   private final Members members;
   private final Invariants invariants;
-  private final Set<Mark> marks;
+  private final Set<RarePath> marks;
   private long requestNumber;
   private long messagesSent;
   private boolean healed;
@@ -49,7 +49,7 @@ public final class World {
    *
    * @param marks collects the rare paths that are taken
    */
-  public World(long seed, Set<Mark> marks) {
+  public World(long seed, Set<RarePath> marks) {
     this.seed = seed;
     this.marks = marks;
     this.random = new SplittableRandom(seed);
@@ -286,14 +286,14 @@ public final class World {
       planTurn(id);
     }
     List<Effect> effects = server.step(schedule.now(), events);
-    invariants.turned(server, effects);
+    invariants.afterTurn(server, effects);
     for (Effect effect : effects) {
       if (effect instanceof Effect.Send send) {
         send(send.message());
       } else if (effect instanceof Effect.SendSnapshot send) {
         sendSnapshot(server, send);
       } else if (effect instanceof Effect.Noted noted) {
-        marks.add(noted.mark());
+        marks.add(noted.path());
       }
     }
     planSync(server);

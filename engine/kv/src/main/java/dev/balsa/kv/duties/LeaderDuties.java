@@ -25,7 +25,7 @@ public final class LeaderDuties {
 
   private final AutoCompaction settings;
   private final StoreLimits limits;
-  private final Ticks ticks = new Ticks();
+  private final TickSchedule ticks = new TickSchedule();
   private final Retention regular;
   private final Retention atQuota = new Retention(AutoCompaction.DEFAULT);
   private @Nullable Long compactedNanos;

@@ -4,7 +4,7 @@ import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.table.TableName;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.kv.table.TableWriter;
-import dev.balsa.log.files.NewFiles;
+import dev.balsa.log.statefiles.NewFiles;
 import dev.balsa.node.FileJob;
 import java.io.IOException;
 import java.util.ArrayList;

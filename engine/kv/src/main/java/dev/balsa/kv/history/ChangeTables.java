@@ -9,7 +9,7 @@ import dev.balsa.kv.table.TableName.Kind;
 import dev.balsa.kv.table.TableSet;
 import dev.balsa.kv.table.TolerantScan;
 import dev.balsa.kv.table.TolerantScan.Row;
-import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.statefiles.CorruptFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

@@ -5,7 +5,7 @@ import dev.balsa.kv.history.TableCopy.Plan;
 import dev.balsa.kv.history.TableCopy.Source;
 import dev.balsa.kv.table.Table;
 import dev.balsa.kv.table.TableSettings;
-import dev.balsa.log.files.NewFiles;
+import dev.balsa.log.statefiles.NewFiles;
 import dev.balsa.node.FileJob;
 import java.util.ArrayList;
 import java.util.Comparator;

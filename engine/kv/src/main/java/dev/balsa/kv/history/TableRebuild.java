@@ -7,7 +7,7 @@ import dev.balsa.kv.table.TableWriter;
 import dev.balsa.kv.table.TolerantScan;
 import dev.balsa.kv.table.TolerantScan.Gap;
 import dev.balsa.kv.table.TolerantScan.Row;
-import dev.balsa.log.files.NewFiles;
+import dev.balsa.log.statefiles.NewFiles;
 import dev.balsa.node.FileJob;
 import java.io.IOException;
 import java.util.List;

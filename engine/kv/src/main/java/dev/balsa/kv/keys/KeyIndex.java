@@ -8,7 +8,7 @@ import dev.balsa.kv.table.TableName;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.kv.table.TolerantScan;
 import dev.balsa.kv.tree.Tree;
-import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.statefiles.CorruptFileException;
 import dev.balsa.node.FileJob;
 import java.util.Collections;
 import java.util.Iterator;

@@ -1,6 +1,6 @@
 package dev.balsa.kv.table;
 
-import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.statefiles.CorruptFileException;
 import java.util.Optional;
 import java.util.function.Supplier;
 

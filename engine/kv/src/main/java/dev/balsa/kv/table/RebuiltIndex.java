@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces the branches and the footer of a damaged table with one branch in memory. That points to
- * every intact leaf, which it finds by its {@link Mark}. Immutable after its construction.
+ * every intact leaf, which it finds by its {@link BlockMark}. Immutable after its construction.
  */
 final class RebuiltIndex {
   /** Stands for the branch in memory. */
@@ -20,7 +20,7 @@ final class RebuiltIndex {
 
   private record Value(int length, int crc) {}
 
-  private final Mark.Source file;
+  private final BlockMark.Source file;
   private final Block.Builder children = new Block.Builder();
   private final Map<Value, Pointer> orphans = new HashMap<>();
   private final Map<Value, Pointer> valuesOfNextLeaf = new HashMap<>();
@@ -30,16 +30,16 @@ final class RebuiltIndex {
 
   final byte[] root;
 
-  RebuiltIndex(Mark.Source file, long sizeBytes, long fileId) {
+  RebuiltIndex(BlockMark.Source file, long sizeBytes, long fileId) {
     this.file = file;
-    Mark.scan(file, sizeBytes, fileId, this::add);
+    BlockMark.scan(file, sizeBytes, fileId, this::add);
     if (!hasLastLeaf) {
       addLost(count, children.weight());
     }
     this.root = children.build(1).toArray();
   }
 
-  private void add(Mark mark) {
+  private void add(BlockMark mark) {
     if (mark.label().isEmpty()) {
       valuesOfNextLeaf.put(new Value(mark.block().length(), mark.block().crc()), mark.block());
       return;

@@ -1,8 +1,8 @@
 package dev.balsa.kv.table;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.log.files.CorruptFileException;
-import dev.balsa.log.files.StateFiles;
+import dev.balsa.log.statefiles.CorruptFileException;
+import dev.balsa.log.statefiles.StateFiles;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * or a cumulative weight. Thread-safe.
  *
  * <p>Every byte is verified before it is used. Methods of a table and of its cursors that read
- * throw {@link CorruptFileException}, {@link dev.balsa.log.files.DeletedFileException} or {@link
- * WouldBlockException}.
+ * throw {@link CorruptFileException}, {@link dev.balsa.log.statefiles.DeletedFileException} or
+ * {@link WouldBlockException}.
  */
 public final class Table {
   private final TableName name;

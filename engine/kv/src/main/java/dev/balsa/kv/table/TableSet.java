@@ -1,6 +1,6 @@
 package dev.balsa.kv.table;
 
-import dev.balsa.log.files.StateFiles;
+import dev.balsa.log.statefiles.StateFiles;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

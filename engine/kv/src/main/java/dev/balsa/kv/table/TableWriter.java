@@ -3,7 +3,7 @@ package dev.balsa.kv.table;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
-import dev.balsa.log.files.NewFiles;
+import dev.balsa.log.statefiles.NewFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ public final class TableWriter {
    * - in a branch: the number of leaf entries through this child, their newest revision in this
    *   child, and a pointer to the child
    * The key in a branch is the shortest one that separates the child from its predecessor.
-   * A Mark precedes each leaf and each separate value. The label of a value is empty. That of a leaf
+   * A BlockMark precedes each leaf and each separate value. The label of a value is empty. That of a leaf
    * has the number and the weight of the earlier entries, and whether it is the last leaf.
    */
 
@@ -179,7 +179,7 @@ public final class TableWriter {
   private Pointer write(Bytes bytes, @Nullable Bytes label) throws IOException {
     int crc = Pointer.crc(bytes);
     if (label != null) {
-      Bytes mark = Mark.encode(name.id(), label, bytes.length(), crc);
+      Bytes mark = BlockMark.encode(name.id(), label, bytes.length(), crc);
       out.write(mark.sharedArray(), mark.sharedOffset(), mark.length());
       offset += mark.length();
     }

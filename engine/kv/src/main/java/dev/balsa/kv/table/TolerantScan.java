@@ -2,7 +2,7 @@ package dev.balsa.kv.table;
 
 import dev.balsa.core.ByteReader;
 import dev.balsa.core.Bytes;
-import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.statefiles.CorruptFileException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -55,7 +55,7 @@ public final class TolerantScan {
   /**
    * Returns the next entry or gap, or null at the end.
    *
-   * @throws dev.balsa.log.files.DeletedFileException if the table has been deleted
+   * @throws dev.balsa.log.statefiles.DeletedFileException if the table has been deleted
    */
   public @Nullable Item next() {
     Item item = hasStarted ? null : enter(table::root, new Gap(Bytes.EMPTY, null, null));

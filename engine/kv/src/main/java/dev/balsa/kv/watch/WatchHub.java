@@ -10,7 +10,7 @@ import dev.balsa.kv.watch.HistoryBatch.Filter;
 import dev.balsa.kv.watch.HistoryBatch.Query;
 import dev.balsa.kv.watch.WatchRequest.Option;
 import dev.balsa.kv.watch.Watcher.State;
-import dev.balsa.log.files.DeletedFileException;
+import dev.balsa.log.statefiles.DeletedFileException;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -11,7 +11,7 @@ import dev.balsa.kv.table.Table;
 import dev.balsa.kv.table.TableName;
 import dev.balsa.kv.table.TableName.Kind;
 import dev.balsa.kv.table.TableSettings;
-import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.statefiles.CorruptFileException;
 import dev.balsa.node.FileJob;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -5,7 +5,7 @@ import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.table.MemoryFiles;
 import dev.balsa.kv.table.TableSet;
 import dev.balsa.kv.table.TableSettings;
-import dev.balsa.log.files.StateFiles;
+import dev.balsa.log.statefiles.StateFiles;
 import dev.balsa.node.FileJob;
 import java.util.List;
 import java.util.NavigableMap;

@@ -6,7 +6,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.table.BlockCache;
 import dev.balsa.kv.table.TableSettings;
-import dev.balsa.log.files.NewFiles;
+import dev.balsa.log.statefiles.NewFiles;
 import dev.balsa.node.FileJob;
 import dev.balsa.testing.Seeds;
 import java.io.IOException;

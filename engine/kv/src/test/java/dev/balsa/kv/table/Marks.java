@@ -9,13 +9,14 @@ public final class Marks {
   /** Returns the positions of all bytes that belong to marks. */
   public static BitSet positions(String name, byte[] file) {
     BitSet positions = new BitSet();
-    Mark.scan(
+    BlockMark.scan(
         (at, into) -> into.put(file, (int) at, Math.min(into.remaining(), file.length - (int) at)),
         file.length,
         TableName.parse(name).id(),
         mark -> {
           int end = (int) mark.block().offset();
-          positions.set(end - mark.label().length() - Long.BYTES - Mark.LENGTH_OFFSET - 1, end);
+          positions.set(
+              end - mark.label().length() - Long.BYTES - BlockMark.LENGTH_OFFSET - 1, end);
         });
     return positions;
   }

@@ -1,9 +1,9 @@
 package dev.balsa.kv.table;
 
-import dev.balsa.log.files.CorruptFileException;
-import dev.balsa.log.files.DeletedFileException;
-import dev.balsa.log.files.NewFiles;
-import dev.balsa.log.files.StateFiles;
+import dev.balsa.log.statefiles.CorruptFileException;
+import dev.balsa.log.statefiles.DeletedFileException;
+import dev.balsa.log.statefiles.NewFiles;
+import dev.balsa.log.statefiles.StateFiles;
 import dev.balsa.node.FileJob;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

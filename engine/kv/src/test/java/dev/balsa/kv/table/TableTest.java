@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.statefiles.CorruptFileException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;

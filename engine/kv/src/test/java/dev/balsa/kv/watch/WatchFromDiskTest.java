@@ -11,7 +11,7 @@ import dev.balsa.kv.table.BlockCache;
 import dev.balsa.kv.table.Marks;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.kv.watch.WatchRequest.Option;
-import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.statefiles.CorruptFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

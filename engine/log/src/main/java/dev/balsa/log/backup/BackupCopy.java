@@ -4,13 +4,13 @@ import static java.util.stream.Collectors.toSet;
 
 import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.Disk;
-import dev.balsa.log.files.FileList;
-import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.segments.LogWalk;
 import dev.balsa.log.segments.SegmentHeader;
 import dev.balsa.log.snapshots.SnapshotHeader;
+import dev.balsa.log.statefiles.FileList;
+import dev.balsa.log.statefiles.ListedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;

@@ -3,7 +3,7 @@ package dev.balsa.log.backup;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.StagedDirectory;
 import dev.balsa.log.disk.FileDisk;
-import dev.balsa.log.files.StateDirectory;
+import dev.balsa.log.statefiles.StateDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -13,12 +13,12 @@ import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.FileFormats;
 import dev.balsa.log.directory.StagedDirectory;
-import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
-import dev.balsa.log.files.FileList;
-import dev.balsa.log.files.ListedFile;
+import dev.balsa.log.disk.StrictFiles;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.segments.SegmentHeader;
+import dev.balsa.log.statefiles.FileList;
+import dev.balsa.log.statefiles.ListedFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -111,7 +111,7 @@ public record LogBackup(
    */
   public static LogBackup open(Path directory, int highestLevel) throws IOException {
     if (!FileDisk.at(directory).list().contains(MANIFEST)
-        || FileChecks.exists(directory.resolve(DataDirectory.UNFINISHED))) {
+        || StrictFiles.exists(directory.resolve(DataDirectory.UNFINISHED))) {
       throw new CorruptBackupException(directory, "not a backup, or the backup is incomplete");
     }
     try {

@@ -6,8 +6,8 @@ import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.RecordedLevel;
 import dev.balsa.log.UnsupportedFormatException;
-import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.disk.StrictFiles;
 import dev.balsa.log.segments.SegmentHeader;
 import dev.balsa.log.segments.SegmentedLog;
 import java.io.IOException;
@@ -382,7 +382,7 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
     if (parent == null) {
       return;
     }
-    if (FileChecks.isDirectory(directory)) {
+    if (StrictFiles.isDirectory(directory)) {
       try {
         // The process that created the directory may have ended without syncing it.
         FileDisk.at(parent).sync();
@@ -398,7 +398,7 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
 
   /** Durably deletes a subdirectory and its contents, if it exists. */
   static void deleteTree(Path root) throws IOException {
-    if (FileChecks.exists(root)) {
+    if (StrictFiles.exists(root)) {
       try (Stream<Path> files = Files.walk(root)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
           Files.delete(file);

@@ -1,12 +1,12 @@
 package dev.balsa.log.directory;
 
-import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
-import dev.balsa.log.files.FileList;
-import dev.balsa.log.files.IncomingFiles;
-import dev.balsa.log.files.ListedFile;
+import dev.balsa.log.disk.StrictFiles;
 import dev.balsa.log.segments.SegmentHeader;
 import dev.balsa.log.snapshots.SnapshotHeader;
+import dev.balsa.log.statefiles.FileList;
+import dev.balsa.log.statefiles.IncomingFiles;
+import dev.balsa.log.statefiles.ListedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,7 +101,7 @@ final class DirectoryArchive {
 
   private static Path freeDirectory(Path directory) throws IOException {
     int number = 1;
-    while (FileChecks.exists(directory.resolve(DIRECTORY + number))) {
+    while (StrictFiles.exists(directory.resolve(DIRECTORY + number))) {
       number++;
     }
     return directory.resolve(DIRECTORY + number);

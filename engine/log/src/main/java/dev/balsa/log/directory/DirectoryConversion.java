@@ -1,7 +1,7 @@
 package dev.balsa.log.directory;
 
-import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.disk.StrictFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -46,7 +46,7 @@ public final class DirectoryConversion {
   public void convert(Converter converter) throws IOException {
     DirectoryLock lock = DirectoryLock.acquire(directory, OLD);
     try (lock) {
-      if (DirectoryLayout.hasData(directory) || FileChecks.exists(directory.resolve(OLD))) {
+      if (DirectoryLayout.hasData(directory) || StrictFiles.exists(directory.resolve(OLD))) {
         throw new IllegalArgumentException(
             "directory "
                 + directory
@@ -75,7 +75,8 @@ public final class DirectoryConversion {
 
   /** If both exist, another restore was copied here, and its WAL must not be deleted. */
   private boolean isCommitted() throws IOException {
-    return FileChecks.exists(directory.resolve(OLD)) && !FileChecks.exists(directory.resolve(SNAP));
+    return StrictFiles.exists(directory.resolve(OLD))
+        && !StrictFiles.exists(directory.resolve(SNAP));
   }
 
   private void complete() throws IOException {
@@ -84,7 +85,7 @@ public final class DirectoryConversion {
     }
     FileDisk.at(directory).sync();
     DataDirectory.deleteTree(directory.resolve(WAL));
-    if (FileChecks.exists(directory.resolve(NEW))) {
+    if (StrictFiles.exists(directory.resolve(NEW))) {
       StagedDirectory.moveFiles(directory.resolve(NEW), directory);
     }
     DataDirectory.deleteTree(directory.resolve(OLD));

@@ -1,8 +1,8 @@
 package dev.balsa.log.directory;
 
 import dev.balsa.log.directory.DataDirectoryException.Problem;
-import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.disk.StrictFiles;
 import dev.balsa.log.segments.SegmentHeader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ public final class DirectoryLayout {
   /** Returns the directory with the files of an existing server, embedded member or backup. */
   public static Path find(Path directory) throws IOException {
     Path member = directory.resolve(MEMBER);
-    return FileChecks.isDirectory(directory) && !hasData(directory) && FileChecks.exists(member)
+    return StrictFiles.isDirectory(directory) && !hasData(directory) && StrictFiles.exists(member)
         ? member
         : directory;
   }
@@ -40,7 +40,7 @@ public final class DirectoryLayout {
 
   /** Returns whether a directory exists and contains an identity or a log. */
   static boolean hasData(Path directory) throws IOException {
-    return FileChecks.isDirectory(directory)
+    return StrictFiles.isDirectory(directory)
         && FileDisk.at(directory).list().stream()
             .anyMatch(name -> IdentityFile.isSlot(name) || SegmentHeader.idOf(name) > 0);
   }

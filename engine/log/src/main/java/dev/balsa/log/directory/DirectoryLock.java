@@ -1,7 +1,7 @@
 package dev.balsa.log.directory;
 
-import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.disk.StrictFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -78,7 +78,7 @@ final class DirectoryLock implements AutoCloseable {
    */
   boolean isInPlace() {
     try {
-      return FileChecks.isDirectory(directory)
+      return StrictFiles.isDirectory(directory)
           && Objects.equals(fileKey, fileKey(directory.resolve(NAME)));
     } catch (NoSuchFileException e) {
       return false;
@@ -100,7 +100,7 @@ final class DirectoryLock implements AutoCloseable {
    */
   static void rejectIfHeld(Path directory) throws IOException {
     try (DirectoryLock lock = new DirectoryLock(directory)) {
-      if (FileChecks.exists(directory.resolve(NAME))) {
+      if (StrictFiles.exists(directory.resolve(NAME))) {
         lock.lock(directory);
       }
     }
@@ -120,7 +120,7 @@ final class DirectoryLock implements AutoCloseable {
 
   static void requireFinished(Path directory, String own) throws IOException {
     for (String name : List.of(DataDirectory.UNFINISHED, DirectoryConversion.OLD)) {
-      if (!name.equals(own) && FileChecks.exists(directory.resolve(name))) {
+      if (!name.equals(own) && StrictFiles.exists(directory.resolve(name))) {
         throw new DataDirectoryException(
             directory, new DataDirectoryException.Problem.Unfinished());
       }
@@ -136,7 +136,7 @@ final class DirectoryLock implements AutoCloseable {
     Path file = directory.resolve(NAME);
     // Creating the file opens it, so its path is claimed first.
     claim(file, given);
-    if (!FileChecks.exists(file)) {
+    if (!StrictFiles.exists(file)) {
       FileDisk.at(directory).createEmpty(NAME);
     }
     fileKey = fileKey(file);

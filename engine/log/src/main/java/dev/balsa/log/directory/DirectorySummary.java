@@ -8,8 +8,8 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
-import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.disk.StrictFiles;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.segments.LogWalk;
@@ -62,7 +62,7 @@ public record DirectorySummary(
    */
   public static DirectorySummary at(Path directory, long clusterId, long memberId, int highestLevel)
       throws IOException {
-    if (!FileChecks.isDirectory(directory)) {
+    if (!StrictFiles.isDirectory(directory)) {
       throw new DataDirectoryException(directory, new Problem.Empty());
     }
     FileFormats.check(directory, highestLevel);

@@ -1,7 +1,7 @@
 package dev.balsa.log.directory;
 
-import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.disk.StrictFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ public final class StagedDirectory implements AutoCloseable {
     requireEmpty(target);
     this.target = target;
     this.staged = target.resolve(DataDirectory.UNFINISHED);
-    this.preexisting = FileChecks.nearestExisting(target);
+    this.preexisting = StrictFiles.nearestExisting(target);
     DataDirectory.createDirectory(target.toAbsolutePath());
     this.lock = DirectoryLock.acquire(target, DataDirectory.UNFINISHED);
     try {
@@ -70,7 +70,7 @@ public final class StagedDirectory implements AutoCloseable {
 
   /** Returns whether {@link #requireEmpty} accepts a target. */
   public static boolean isEmpty(Path target) throws IOException {
-    return !FileChecks.exists(target) || (FileChecks.isDirectory(target) && isDisposable(target));
+    return !StrictFiles.exists(target) || (StrictFiles.isDirectory(target) && isDisposable(target));
   }
 
   private static boolean isDisposable(Path target) throws IOException {
@@ -110,7 +110,7 @@ public final class StagedDirectory implements AutoCloseable {
   }
 
   private void discard() throws IOException {
-    if (FileChecks.exists(staged)) {
+    if (StrictFiles.exists(staged)) {
       FileDisk disk = FileDisk.at(target);
       for (String name : disk.list()) {
         if (isPublished(name)) {

@@ -1,8 +1,8 @@
 package dev.balsa.log.directory;
 
 import dev.balsa.core.Configuration;
-import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.disk.StrictFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,7 +32,7 @@ public record StoredMember(
   public static @Nullable StoredMember at(Path directory, int highestLevel)
       throws DataDirectoryException {
     try {
-      if (!FileChecks.isDirectory(directory)) {
+      if (!StrictFiles.isDirectory(directory)) {
         return null;
       }
       FileFormats.check(directory, highestLevel);

@@ -1,6 +1,6 @@
 package dev.balsa.log.directory;
 
-import dev.balsa.log.disk.FileChecks;
+import dev.balsa.log.disk.StrictFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -20,7 +20,7 @@ public record Volume(long totalBytes, boolean hasMember) {
   public static Volume of(Path directory) throws DataDirectoryException {
     try {
       // Files.getFileStore fails in a chroot, where the mount table lacks the file system.
-      long totalBytes = FileChecks.nearestExisting(directory).toFile().getTotalSpace();
+      long totalBytes = StrictFiles.nearestExisting(directory).toFile().getTotalSpace();
       return new Volume(
           totalBytes > 0 ? totalBytes : Long.MAX_VALUE, DirectoryLayout.hasData(directory));
     } catch (IOException e) {

@@ -30,14 +30,14 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class FileDisk implements Disk {
   private final Set<FileChannel> channels = ConcurrentHashMap.newKeySet();
-  private final SpareFiles spare;
+  private final DescriptorReserve spare;
   private final Path directory;
   private final boolean posix;
   private final FileAttribute<?>[] ownerOnly;
 
   private FileDisk(Path directory, int spareCount) {
     this.spare =
-        new SpareFiles(
+        new DescriptorReserve(
             spareCount, () -> FileChannel.open(Path.of("/dev/null"), StandardOpenOption.READ));
     this.directory = directory;
     this.posix = directory.getFileSystem().supportedFileAttributeViews().contains("posix");
@@ -59,7 +59,7 @@ public final class FileDisk implements Disk {
    * cannot take those that a log needs.
    */
   public static FileDisk withReserve(Path directory) {
-    return new FileDisk(directory, SpareFiles.COUNT);
+    return new FileDisk(directory, DescriptorReserve.COUNT);
   }
 
   /**

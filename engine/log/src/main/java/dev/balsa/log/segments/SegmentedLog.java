@@ -126,8 +126,8 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /** Creates a scrub that checks this log for corruption. It must be closed before the log. */
-  public Scrub scrub() {
-    return new Scrub(disk, settings, durable, old, snapshots);
+  public LogScrub scrub() {
+    return new LogScrub(disk, settings, durable, old, snapshots);
   }
 
   /**

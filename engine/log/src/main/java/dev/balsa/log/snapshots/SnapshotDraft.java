@@ -8,7 +8,7 @@ import dev.balsa.log.LogSettings;
 import dev.balsa.log.ReadBackException;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.disk.SpaceClaim;
-import dev.balsa.log.files.FileList;
+import dev.balsa.log.statefiles.FileList;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param owner the ID of the file's data directory; a receiver substitutes its own
  * @param chunkBytes the maximum chunk size, including the chunk header
  * @param meta the snapshot's last entry and the configuration at that entry
- * @param hasFiles whether a {@link dev.balsa.log.files.FileList} belongs to the snapshot
+ * @param hasFiles whether a {@link dev.balsa.log.statefiles.FileList} belongs to the snapshot
  */
 public record SnapshotHeader(long owner, int chunkBytes, SnapshotMeta meta, boolean hasFiles) {
   /*

@@ -2,7 +2,7 @@ package dev.balsa.log.snapshots;
 
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.Disk;
-import dev.balsa.log.files.PinnedFiles;
+import dev.balsa.log.statefiles.PinnedFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,7 +3,7 @@ package dev.balsa.log.snapshots;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.LogSettings;
-import dev.balsa.log.files.FileList;
+import dev.balsa.log.statefiles.FileList;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

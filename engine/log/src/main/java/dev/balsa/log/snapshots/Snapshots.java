@@ -9,7 +9,7 @@ import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.disk.SpaceClaim;
 import dev.balsa.log.disk.SpaceClaim.SpareSpace;
-import dev.balsa.log.files.FileList;
+import dev.balsa.log.statefiles.FileList;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;

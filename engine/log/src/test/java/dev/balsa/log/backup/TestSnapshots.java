@@ -2,11 +2,11 @@ package dev.balsa.log.backup;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.files.FileDrafts;
-import dev.balsa.log.files.FileList;
-import dev.balsa.log.files.StateDirectory;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotWriter;
+import dev.balsa.log.statefiles.FileDrafts;
+import dev.balsa.log.statefiles.FileList;
+import dev.balsa.log.statefiles.StateDirectory;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;

@@ -34,7 +34,7 @@ class KnownBugsTest {
    * entries.
    */
   @Test
-  void b13AndE3TruncateAndAppendIsOneWrite() throws IOException {
+  void b13TruncateAndAppendIsOneWrite() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     List<Operation> operations = new ArrayList<>();
     MemoryDisk before;
@@ -124,7 +124,7 @@ class KnownBugsTest {
 
   /** Tears the last record at every byte. This was fatal in the predecessor. */
   @Test
-  void b47AndE2RemovesPartialLastRecord() throws IOException {
+  void b47RemovesPartialLastRecord() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     List<Operation> operations = new ArrayList<>();
     MemoryDisk before;
@@ -150,7 +150,7 @@ class KnownBugsTest {
 
   /** The predecessor truncated and rewrote its file, so a kill in between reset term 19 to 0. */
   @Test
-  void e1TermNeverDecreases() throws IOException {
+  void termNeverDecreases() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     List<Long> synced = new ArrayList<>();
     List<Operation> operations = new ArrayList<>();
@@ -188,7 +188,7 @@ class KnownBugsTest {
    * batch.
    */
   @Test
-  void e4PayloadIsNeverMistakenForFraming() throws IOException {
+  void payloadIsNeverMistakenForFraming() throws IOException {
     MemoryDisk other = new MemoryDisk();
     try (SegmentedLog log = SegmentedLog.open(other, SETTINGS)) {
       log.append(new HardState(10, 10), commands(1, 4, 10, "\n\n"));
@@ -213,7 +213,7 @@ class KnownBugsTest {
 
   /** The predecessor reread the whole log after every five writes. */
   @Test
-  void e5WriteCostIsIndependentOfLogSize() throws IOException {
+  void writeCostIsIndependentOfLogSize() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     LogSettings settings = SETTINGS.withSizes(1 << 16, 1800);
     try (SegmentedLog log = SegmentedLog.open(disk, settings)) {

@@ -265,10 +265,10 @@ class SegmentRollTest {
   void scrubSkipsSegmentUntilItIsSealed() throws IOException {
     fill();
     write(1);
-    try (Scrub scrub = log.scrub()) {
-      assertThat(scrub.step(Scrub.BUFFER_BYTES)).isZero();
+    try (LogScrub scrub = log.scrub()) {
+      assertThat(scrub.step(LogScrub.BUFFER_BYTES)).isZero();
       runBackground();
-      assertThat(scrub.step(Scrub.BUFFER_BYTES)).isEqualTo(SETTINGS.segmentBytes());
+      assertThat(scrub.step(LogScrub.BUFFER_BYTES)).isEqualTo(SETTINGS.segmentBytes());
     }
   }
 

@@ -236,7 +236,8 @@ final class Acceptor {
     Identity former = inbound == null ? null : inbound.member();
     return inbound == null || former == null
         ? ExistingConnection.NONE
-        : new ExistingConnection(former.bootCounter(), inbound.sign(probeToken(later), nowNanos));
+        : new ExistingConnection(
+            former.bootCounter(), inbound.liveness(probeToken(later), nowNanos));
   }
 
   /** Probes the member's existing connection for liveness, once per incarnation. */

@@ -17,7 +17,7 @@ import dev.balsa.node.NodeStatus;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
-import dev.balsa.testing.files.MemoryVolume;
+import dev.balsa.testing.filesystem.MemoryVolume;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,8 +11,8 @@ import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.StateHash;
 import dev.balsa.node.Transport;
-import dev.balsa.node.turns.Lifecycle;
-import dev.balsa.node.turns.Observers;
+import dev.balsa.node.agents.Lifecycle;
+import dev.balsa.node.agents.Observers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -98,7 +98,7 @@ public final class DivergenceDetector {
   }
 
   /** Sends the hashes to the leader, once per election timeout. */
-  public void turned(long nowNanos) {
+  public void afterTurn(long nowNanos) {
     if (isLeader || leader == HardState.NONE || nowNanos < nextReportNanos) {
       return;
     }

@@ -3,7 +3,7 @@ package dev.balsa.node.divergence;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Entry;
-import dev.balsa.node.FileState;
+import dev.balsa.node.FileBackedState;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.StateHash;
 import dev.balsa.node.StateMachine;
@@ -118,8 +118,8 @@ public final class HashedMachine implements StateMachine {
   }
 
   @Override
-  public @Nullable FileState fileState() {
-    return machine.fileState();
+  public @Nullable FileBackedState fileBackedState() {
+    return machine.fileBackedState();
   }
 
   @Override

@@ -13,8 +13,8 @@ import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.Unknown;
 import dev.balsa.node.Transport;
-import dev.balsa.node.turns.NodeRequest;
-import dev.balsa.node.turns.RequestErrors;
+import dev.balsa.node.agents.NodeRequest;
+import dev.balsa.node.agents.RequestErrors;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -23,9 +23,9 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Takes the {@linkplain ChangeRequest requests} of this member's clients to the {@link LeaderRules}
- * of the current leader, and follows each until it is complete. Confined to the consensus loop. See
- * docs/design/membership.md#reaching-the-leader.
+ * Takes the {@linkplain ChangeRequest requests} of this member's clients to the {@link
+ * ChangeAdmission} of the current leader, and follows each until it is complete. Confined to the
+ * consensus loop. See docs/design/membership.md#reaching-the-leader.
  */
 final class ChangeForwarder {
   /*
@@ -130,7 +130,7 @@ final class ChangeForwarder {
   }
 
   /** Completes the requests whose outcome is known, and sends those that are due. */
-  void turned(long nowNanos, CoreStatus status) {
+  void afterTurn(long nowNanos, CoreStatus status) {
     for (int i = 0; i < all.size(); i++) {
       Open open = all.get(i);
       if (!open.request.isDone()) {

@@ -30,7 +30,7 @@ final class Contacts {
   private long followersTerm;
 
   /** Records the messages of a turn. */
-  void turned(long nowNanos, long term, List<Event> events) {
+  void afterTurn(long nowNanos, long term, List<Event> events) {
     if (term != followersTerm) {
       followersTerm = term;
       followers = List.of();

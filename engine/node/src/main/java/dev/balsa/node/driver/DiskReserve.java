@@ -5,7 +5,7 @@ import dev.balsa.core.Event;
 import dev.balsa.core.Message;
 import dev.balsa.node.CommandClass;
 import dev.balsa.node.StateMachine;
-import dev.balsa.node.turns.NodeRequest.Proposal;
+import dev.balsa.node.agents.NodeRequest.Proposal;
 import java.util.ArrayList;
 import java.util.List;
 

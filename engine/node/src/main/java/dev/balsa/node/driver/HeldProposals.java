@@ -81,7 +81,7 @@ final class HeldProposals {
   }
 
   /** Takes the state of the log from the core, which has handled every batch that was released. */
-  void turned(CoreStatus core) {
+  void afterTurn(CoreStatus core) {
     roomBytes = bytesMax - core.uncommittedBytes();
     mayHold = core.role() == RoleName.LEADER && !core.diskFull();
     writeInFlight = mayHold && Math.max(core.durableIndex(), core.commitIndex()) < core.lastIndex();

@@ -19,14 +19,14 @@ import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.Unknown;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.Transport;
+import dev.balsa.node.agents.ApplierMessage;
+import dev.balsa.node.agents.NodeRequest;
+import dev.balsa.node.agents.NodeRequest.MemberChange;
+import dev.balsa.node.agents.NodeRequest.Proposal;
+import dev.balsa.node.agents.NodeRequest.Query;
+import dev.balsa.node.agents.NodeRequest.TransferLeadership;
+import dev.balsa.node.agents.RequestErrors;
 import dev.balsa.node.driver.OpenChanges.RequestedChange;
-import dev.balsa.node.turns.ApplierMessage;
-import dev.balsa.node.turns.NodeRequest;
-import dev.balsa.node.turns.NodeRequest.MemberChange;
-import dev.balsa.node.turns.NodeRequest.Proposal;
-import dev.balsa.node.turns.NodeRequest.Query;
-import dev.balsa.node.turns.NodeRequest.TransferLeadership;
-import dev.balsa.node.turns.RequestErrors;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -390,8 +390,8 @@ public final class OpenRequests {
   }
 
   /** Called after each turn. Fails pending membership changes if leadership was lost. */
-  public void turned(CoreStatus core) {
-    held.turned(core);
+  public void afterTurn(CoreStatus core) {
+    held.afterTurn(core);
     if (!isLeader) {
       changes.failAll("leadership was lost during the membership change; check the member list");
       upgrades.notLeader();

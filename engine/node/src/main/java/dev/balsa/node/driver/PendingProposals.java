@@ -4,7 +4,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.Unknown;
-import dev.balsa.node.turns.NodeRequest.Proposal;
+import dev.balsa.node.agents.NodeRequest.Proposal;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Predicate;

@@ -3,7 +3,7 @@ package dev.balsa.node.driver;
 import dev.balsa.log.segments.NextSegment;
 import dev.balsa.log.segments.OldSegments;
 import dev.balsa.log.segments.SegmentedLog;
-import dev.balsa.node.turns.Agent;
+import dev.balsa.node.agents.Agent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 

@@ -2,7 +2,7 @@ package dev.balsa.node.driver;
 
 import dev.balsa.node.Consistency;
 import dev.balsa.node.ReadResult;
-import dev.balsa.node.turns.NodeRequest.Query;
+import dev.balsa.node.agents.NodeRequest.Query;
 
 /** Tracks the staleness of the applied state. Confined to the applier's thread. */
 final class StalenessTracker {

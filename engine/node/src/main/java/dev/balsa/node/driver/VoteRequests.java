@@ -19,7 +19,7 @@ final class VoteRequests {
   private final Map<Long, Long> pendingSinceNanos = new ConcurrentHashMap<>();
 
   /** Records the requests and responses of a turn. */
-  void turned(long nowNanos, boolean hasLeader, List<Event> events, List<Effect> effects) {
+  void afterTurn(long nowNanos, boolean hasLeader, List<Event> events, List<Effect> effects) {
     if (hasLeader) {
       if (!pendingSinceNanos.isEmpty()) {
         pendingSinceNanos.clear();

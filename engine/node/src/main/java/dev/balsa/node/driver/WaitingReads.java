@@ -1,7 +1,7 @@
 package dev.balsa.node.driver;
 
 import dev.balsa.node.RequestException;
-import dev.balsa.node.turns.NodeRequest.Query;
+import dev.balsa.node.agents.NodeRequest.Query;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;

@@ -3,9 +3,9 @@ package dev.balsa.node.sessions;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Entry;
-import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.statefiles.CorruptFileException;
 import dev.balsa.node.CommandClass;
-import dev.balsa.node.FileState;
+import dev.balsa.node.FileBackedState;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.sessions.SessionResult.Done;
@@ -243,8 +243,8 @@ public final class Sessions implements StateMachine {
   }
 
   @Override
-  public @Nullable FileState fileState() {
-    return machine.fileState();
+  public @Nullable FileBackedState fileBackedState() {
+    return machine.fileBackedState();
   }
 
   @Override

@@ -11,7 +11,7 @@ import dev.balsa.node.NodeEvent;
 import dev.balsa.node.PeerMessage.SnapshotChunk;
 import dev.balsa.node.PeerMessage.SnapshotChunkResponse;
 import dev.balsa.node.PeerMessage.SnapshotSizes;
-import dev.balsa.node.turns.Observers;
+import dev.balsa.node.agents.Observers;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BinaryOperator;
@@ -53,7 +53,7 @@ final class IncomingSnapshots {
   /**
    * Creates an idle receiver.
    *
-   * @param choose see {@link dev.balsa.node.FileState#choose}
+   * @param choose see {@link dev.balsa.node.FileBackedState#choose}
    * @param observers notified of completed snapshots
    * @param silenceNanos the time without a chunk after which any other offer replaces the current
    *     one. The sender may have lost leadership, and the new leader may have no newer snapshot

@@ -4,12 +4,12 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.disk.ByteRange;
-import dev.balsa.log.files.FileList;
-import dev.balsa.log.files.IncomingFiles;
-import dev.balsa.log.files.ListedFile;
-import dev.balsa.log.files.PinnedFiles;
 import dev.balsa.log.snapshots.SnapshotReceiver;
 import dev.balsa.log.snapshots.Snapshots;
+import dev.balsa.log.statefiles.FileList;
+import dev.balsa.log.statefiles.IncomingFiles;
+import dev.balsa.log.statefiles.ListedFile;
+import dev.balsa.log.statefiles.PinnedFiles;
 import dev.balsa.node.PeerMessage.SnapshotChunkResponse;
 import dev.balsa.node.PeerMessage.SnapshotSizes;
 import java.io.IOException;
@@ -46,7 +46,7 @@ final class IncomingTransfer {
   private long reusedBytes;
   private long skippedBytes;
 
-  /** Starts a transfer; see {@link dev.balsa.node.FileState#choose}. */
+  /** Starts a transfer; see {@link dev.balsa.node.FileBackedState#choose}. */
   IncomingTransfer(
       Snapshots snapshots,
       SnapshotMeta meta,

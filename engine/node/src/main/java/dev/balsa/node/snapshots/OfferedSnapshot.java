@@ -1,11 +1,11 @@
 package dev.balsa.node.snapshots;
 
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.files.FileList;
-import dev.balsa.log.files.ListedFile;
-import dev.balsa.log.files.StateDirectory;
-import dev.balsa.log.files.StateFiles;
 import dev.balsa.log.snapshots.SnapshotReader;
+import dev.balsa.log.statefiles.FileList;
+import dev.balsa.log.statefiles.ListedFile;
+import dev.balsa.log.statefiles.StateDirectory;
+import dev.balsa.log.statefiles.StateFiles;
 import dev.balsa.node.PeerMessage.SnapshotSizes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -68,7 +68,7 @@ final class OfferedSnapshot {
    * Fills an empty buffer, which must not extend past the end.
    *
    * @throws IOException if the stream cannot be read or is corrupt
-   * @throws dev.balsa.log.files.CorruptFileException if a file is corrupt
+   * @throws dev.balsa.log.statefiles.CorruptFileException if a file is corrupt
    */
   void read(long position, ByteBuffer into) throws IOException {
     while (into.hasRemaining()) {

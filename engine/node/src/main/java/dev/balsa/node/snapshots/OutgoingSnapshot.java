@@ -159,7 +159,7 @@ final class OutgoingSnapshot {
    *
    * @return the length of the chunk in bytes
    * @throws IOException if the snapshot cannot be read or is corrupt
-   * @throws dev.balsa.log.files.CorruptFileException if one of its files is corrupt
+   * @throws dev.balsa.log.statefiles.CorruptFileException if one of its files is corrupt
    */
   int send(long nowNanos) throws IOException {
     ByteRange range =

@@ -6,22 +6,22 @@ import dev.balsa.core.Event;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.CorruptLogException;
-import dev.balsa.log.files.CorruptFileException;
-import dev.balsa.log.files.CorruptFileException.Evidence;
-import dev.balsa.log.files.ListedFile;
-import dev.balsa.log.files.StateDirectory;
 import dev.balsa.log.snapshots.Snapshots;
+import dev.balsa.log.statefiles.CorruptFileException;
+import dev.balsa.log.statefiles.CorruptFileException.Evidence;
+import dev.balsa.log.statefiles.ListedFile;
+import dev.balsa.log.statefiles.StateDirectory;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.RepairStatus;
 import dev.balsa.node.RepairStatus.Phase;
 import dev.balsa.node.RequestException.NotDone;
-import dev.balsa.node.files.AppliedFiles;
-import dev.balsa.node.turns.ApplierMessage;
-import dev.balsa.node.turns.ConsensusMessage;
-import dev.balsa.node.turns.Mailbox;
-import dev.balsa.node.turns.NodeContext;
-import dev.balsa.node.turns.SnapshotterMessage;
+import dev.balsa.node.agents.ApplierMessage;
+import dev.balsa.node.agents.ConsensusMessage;
+import dev.balsa.node.agents.Mailbox;
+import dev.balsa.node.agents.NodeContext;
+import dev.balsa.node.agents.SnapshotterMessage;
+import dev.balsa.node.statefiles.AppliedFiles;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.List;
@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>It reads the file again, and never stops doing so. This needs no other member.
- *   <li>It {@linkplain dev.balsa.node.FileState#rebuild rebuilds} the file with parts from other
- *       members, which may have damage in other places.
+ *   <li>It {@linkplain dev.balsa.node.FileBackedState#rebuild rebuilds} the file with parts from
+ *       other members, which may have damage in other places.
  *   <li>It restores the snapshot of a member without damage. The snapshot must include every
  *       applied entry, or clients would see the state go back, so the member stops applying
  *       entries, but only while some member says that it can send one, and the transfer makes

@@ -4,12 +4,12 @@ import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.DiskFullException;
-import dev.balsa.log.files.FileScrub;
-import dev.balsa.log.segments.Scrub;
+import dev.balsa.log.segments.LogScrub;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotFiles;
+import dev.balsa.log.statefiles.FileScrub;
 import dev.balsa.node.ScrubLimits;
-import dev.balsa.node.turns.ReadFailures;
+import dev.balsa.node.agents.ReadFailures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -21,7 +21,7 @@ import java.nio.ByteBuffer;
 public final class Scrubber {
   private static final System.Logger LOGGER = AsyncLogger.of(Scrubber.class);
 
-  private final Scrub scrub;
+  private final LogScrub scrub;
   private final SnapshotFiles files;
   private final FileScrub fileScrub;
   private final ScrubLimits limits;
@@ -78,7 +78,7 @@ public final class Scrubber {
   }
 
   private int readFiles() {
-    int read = fileScrub.step(files.list(), ByteBuffer.allocate(Scrub.BUFFER_BYTES));
+    int read = fileScrub.step(files.list(), ByteBuffer.allocate(LogScrub.BUFFER_BYTES));
     readingFiles = read >= 0;
     return Math.max(read, 0);
   }
@@ -86,7 +86,7 @@ public final class Scrubber {
   private int readLog() throws IOException {
     int read = 0;
     try {
-      read = scrub.step(Scrub.BUFFER_BYTES);
+      read = scrub.step(LogScrub.BUFFER_BYTES);
     } catch (CorruptLogException corruption) {
       throw new UncheckedIOException(
           "scrubbing found corrupt data: " + corruption.getMessage(), corruption);

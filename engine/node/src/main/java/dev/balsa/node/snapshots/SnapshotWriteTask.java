@@ -1,9 +1,9 @@
 package dev.balsa.node.snapshots;
 
-import dev.balsa.log.files.FileList;
 import dev.balsa.log.snapshots.SnapshotWriter;
 import dev.balsa.log.snapshots.Snapshots;
-import dev.balsa.node.turns.SnapshotterMessage;
+import dev.balsa.log.statefiles.FileList;
+import dev.balsa.node.agents.SnapshotterMessage;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.CountDownLatch;

@@ -6,11 +6,11 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.ReadBackException;
-import dev.balsa.log.files.FileList;
-import dev.balsa.log.files.FileRecheck;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.Snapshots;
-import dev.balsa.node.FileState;
+import dev.balsa.log.statefiles.FileList;
+import dev.balsa.log.statefiles.FileRecheck;
+import dev.balsa.node.FileBackedState;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
@@ -18,18 +18,18 @@ import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.Transport;
-import dev.balsa.node.files.FileJobs;
-import dev.balsa.node.turns.Agent;
-import dev.balsa.node.turns.ApplierMessage;
-import dev.balsa.node.turns.ConsensusMessage;
-import dev.balsa.node.turns.FileTask;
-import dev.balsa.node.turns.Lifecycle;
-import dev.balsa.node.turns.Mailbox;
-import dev.balsa.node.turns.NodeContext;
-import dev.balsa.node.turns.NodeRequest;
-import dev.balsa.node.turns.ReadFailures;
-import dev.balsa.node.turns.RequestErrors;
-import dev.balsa.node.turns.SnapshotterMessage;
+import dev.balsa.node.agents.Agent;
+import dev.balsa.node.agents.ApplierMessage;
+import dev.balsa.node.agents.ConsensusMessage;
+import dev.balsa.node.agents.Lifecycle;
+import dev.balsa.node.agents.Mailbox;
+import dev.balsa.node.agents.NodeContext;
+import dev.balsa.node.agents.NodeRequest;
+import dev.balsa.node.agents.ReadFailures;
+import dev.balsa.node.agents.RequestErrors;
+import dev.balsa.node.agents.SnapshotterMessage;
+import dev.balsa.node.agents.SubmittedJob;
+import dev.balsa.node.statefiles.JobRunner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -68,8 +68,8 @@ public final class Snapshotter implements Agent {
   private final SnapshotSource source;
   private final Scrubber scrubber;
   private final FileRecheck recheck;
-  private final @Nullable FileState fileState;
-  private final FileJobs jobs;
+  private final @Nullable FileBackedState fileBackedState;
+  private final JobRunner jobs;
   private final OutgoingSnapshots sending;
   private final List<SnapshotterMessage> messages = new ArrayList<>();
   private final ReadFailures readFailures = new ReadFailures();
@@ -80,7 +80,7 @@ public final class Snapshotter implements Agent {
   /**
    * Creates a snapshotter that starts from the latest durable snapshot.
    *
-   * @param fileState the state machine's, or null if it has none
+   * @param fileBackedState the state machine's, or null if it has none
    * @param writer runs throttled writes of this member's snapshots, or null to write them within a
    *     step
    */
@@ -88,7 +88,7 @@ public final class Snapshotter implements Agent {
       SegmentedLog log,
       SnapshotLimits limits,
       ScrubLimits scrub,
-      @Nullable FileState fileState,
+      @Nullable FileBackedState fileBackedState,
       NodeSettings.Files files,
       NodeContext context,
       @Nullable Executor writer) {
@@ -106,14 +106,14 @@ public final class Snapshotter implements Agent {
     this.receiving =
         new IncomingSnapshots(
             log,
-            fileState == null ? (own, offered) -> offered : fileState::choose,
+            fileBackedState == null ? (own, offered) -> offered : fileBackedState::choose,
             context.observers(),
             limits.sending().resendMillis() * 1_000_000L);
     this.source = new SnapshotSource(transport, stallNanos());
     long resendNanos = limits.sending().resendMillis() * 1_000_000L;
-    this.jobs = new FileJobs(log, files, context, 2 * resendNanos);
+    this.jobs = new JobRunner(log, files, context, 2 * resendNanos);
     this.recheck = snapshots.files().recheck(resendNanos);
-    this.fileState = fileState;
+    this.fileBackedState = fileBackedState;
     this.scrubber = new Scrubber(log, scrub, clock.nanos());
   }
 
@@ -170,7 +170,7 @@ public final class Snapshotter implements Agent {
     if (next != null && writing == null && spilling == null) {
       wanted = null;
       SnapshotMeta newest = snapshots.newest();
-      FileTask spill = next.spill();
+      SubmittedJob spill = next.spill();
       if (spill != null) {
         // The state machine waits for these files even if a newer snapshot exists.
         spilling = next;
@@ -296,9 +296,9 @@ public final class Snapshotter implements Agent {
   private void answer(long to, PeerMessage.RepairRequest request) {
     Bytes query = request.query();
     Bytes part =
-        fileState == null || query.length() == 0
+        fileBackedState == null || query.length() == 0
             ? Bytes.EMPTY
-            : fileState.part(query, limits.sending().chunkBytes());
+            : fileBackedState.part(query, limits.sending().chunkBytes());
     boolean canSend =
         snapshots.files().directory().corruptFiles().isEmpty()
             && log.durableIndex() >= request.appliedIndex();

@@ -15,8 +15,8 @@ import dev.balsa.node.PeerMessage.StateDiffers;
 import dev.balsa.node.RecordingTransport;
 import dev.balsa.node.RecordingTransport.Sent;
 import dev.balsa.node.StateHash;
-import dev.balsa.node.turns.Lifecycle;
-import dev.balsa.node.turns.Observers;
+import dev.balsa.node.agents.Lifecycle;
+import dev.balsa.node.agents.Observers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -78,21 +78,21 @@ class DivergenceWatchTest {
 
   @Test
   void followerReportsHashesOncePerElectionTimeout() {
-    watch.turned(0);
+    watch.afterTurn(0);
     follows();
-    watch.turned(1);
+    watch.afterTurn(1);
     assertThat(transport.taken()).isEmpty();
     has(10, 7);
-    watch.turned(TIMEOUT_NANOS);
+    watch.afterTurn(TIMEOUT_NANOS);
     assertThat(transport.taken()).isEmpty();
-    watch.turned(TIMEOUT_NANOS + 1);
-    watch.turned(TIMEOUT_NANOS + 2);
+    watch.afterTurn(TIMEOUT_NANOS + 1);
+    watch.afterTurn(TIMEOUT_NANOS + 2);
     assertThat(transport.taken()).containsExactly(new Sent(2, hashes(10, 7)));
     watch.changed(new Effect.LeaderChanged(2, 3));
-    watch.turned(TIMEOUT_NANOS + 3);
+    watch.afterTurn(TIMEOUT_NANOS + 3);
     assertThat(transport.taken()).containsExactly(new Sent(3, hashes(10, 7)));
     leads();
-    watch.turned(9 * TIMEOUT_NANOS);
+    watch.afterTurn(9 * TIMEOUT_NANOS);
     assertThat(transport.taken()).isEmpty();
   }
 

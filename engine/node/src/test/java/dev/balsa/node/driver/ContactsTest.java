@@ -14,7 +14,7 @@ class ContactsTest {
   private final Contacts contacts = new Contacts();
 
   private void hear(long millis, long term, Message message) {
-    contacts.turned(millis * MILLI, term, List.of(new Event.Received(message)));
+    contacts.afterTurn(millis * MILLI, term, List.of(new Event.Received(message)));
   }
 
   private static Message heartbeat(long from, long term) {
@@ -41,7 +41,7 @@ class ContactsTest {
     hear(9, 4, response(2, 4));
     hear(9, 4, response(3, 3));
     assertThat(contacts.followersMillis(10 * MILLI)).isEqualTo(Map.of(2L, 1L, 3L, 4L));
-    contacts.turned(10 * MILLI, 5, List.of());
+    contacts.afterTurn(10 * MILLI, 5, List.of());
     assertThat(contacts.followersMillis(10 * MILLI)).isEmpty();
   }
 }

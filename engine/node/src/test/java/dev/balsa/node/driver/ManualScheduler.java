@@ -1,10 +1,10 @@
 package dev.balsa.node.driver;
 
 import dev.balsa.node.NanoClock;
-import dev.balsa.node.turns.Agent;
-import dev.balsa.node.turns.AgentRunner;
-import dev.balsa.node.turns.Lifecycle;
-import dev.balsa.node.turns.Scheduler;
+import dev.balsa.node.agents.Agent;
+import dev.balsa.node.agents.AgentRunner;
+import dev.balsa.node.agents.Lifecycle;
+import dev.balsa.node.agents.Scheduler;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;

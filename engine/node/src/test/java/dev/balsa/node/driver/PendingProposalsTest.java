@@ -10,7 +10,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.RequestException.Unknown;
 import dev.balsa.node.Requests;
-import dev.balsa.node.turns.NodeRequest.Proposal;
+import dev.balsa.node.agents.NodeRequest.Proposal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.log.CorruptLogException;
-import dev.balsa.log.files.FileList;
+import dev.balsa.log.statefiles.FileList;
 import dev.balsa.node.Counter;
 import dev.balsa.node.FileMachine;
 import dev.balsa.node.PeerMessage.SnapshotChunk;

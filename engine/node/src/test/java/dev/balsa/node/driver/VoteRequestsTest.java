@@ -20,16 +20,16 @@ class VoteRequestsTest {
 
   @Test
   void onlyResponseOrLeaderClearsPendingVote() {
-    requests.turned(MILLI, false, List.of(), PRE_VOTES);
+    requests.afterTurn(MILLI, false, List.of(), PRE_VOTES);
     List<Event> received =
         List.of(
             new Event.Received(new Message.PreVoteResponse(2, 1, 4, 5, false, 0, 0)),
             new Event.Received(new Message.PreVote(3, 1, 5, 0, 0)));
-    requests.turned(2 * MILLI, false, received, List.of());
-    requests.turned(7 * MILLI, false, List.of(), PRE_VOTES);
+    requests.afterTurn(2 * MILLI, false, received, List.of());
+    requests.afterTurn(7 * MILLI, false, List.of(), PRE_VOTES);
     assertThat(requests.pendingMillis(10 * MILLI)).isEqualTo(Map.of(2L, 3L, 3L, 9L));
 
-    requests.turned(11 * MILLI, true, List.of(), List.of());
+    requests.afterTurn(11 * MILLI, true, List.of(), List.of());
     assertThat(requests.pendingMillis(12 * MILLI)).isEmpty();
   }
 }

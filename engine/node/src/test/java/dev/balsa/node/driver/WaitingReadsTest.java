@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.NotDone.Reason;
-import dev.balsa.node.turns.NodeRequest.Query;
+import dev.balsa.node.agents.NodeRequest.Query;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
-import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.statefiles.CorruptFileException;
 import org.junit.jupiter.api.Test;
 
 /** A command that a failed read has interrupted is repeated without a trace in the sessions. */

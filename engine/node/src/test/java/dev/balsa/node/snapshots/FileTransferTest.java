@@ -5,23 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Event;
-import dev.balsa.log.files.CorruptFileException;
-import dev.balsa.log.files.FileDrafts;
-import dev.balsa.log.files.FileList;
-import dev.balsa.log.files.ListedFile;
-import dev.balsa.log.files.StateFiles;
 import dev.balsa.log.snapshots.SnapshotFiles;
 import dev.balsa.log.snapshots.SnapshotWriter;
+import dev.balsa.log.statefiles.CorruptFileException;
+import dev.balsa.log.statefiles.FileDrafts;
+import dev.balsa.log.statefiles.FileList;
+import dev.balsa.log.statefiles.ListedFile;
+import dev.balsa.log.statefiles.StateFiles;
 import dev.balsa.node.Counter;
+import dev.balsa.node.FileBackedState;
 import dev.balsa.node.FileJob;
-import dev.balsa.node.FileState;
 import dev.balsa.node.PeerMessage.SnapshotChunk;
 import dev.balsa.node.PeerMessage.SnapshotChunkResponse;
 import dev.balsa.node.RecordingTransport;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.TestClock;
-import dev.balsa.node.turns.Observers;
-import dev.balsa.node.turns.SnapshotterMessage;
+import dev.balsa.node.agents.Observers;
+import dev.balsa.node.agents.SnapshotterMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ class FileTransferTest {
   private long fileBytesSent;
 
   /** Takes an own file in place of an offered one whose name starts with the same letter. */
-  private static final class ByFirstLetter implements FileState {
+  private static final class ByFirstLetter implements FileBackedState {
     @Override
     public List<String> choose(List<String> own, List<String> offered) {
       return offered.stream()
@@ -105,7 +105,7 @@ class FileTransferTest {
     }
   }
 
-  private void start(long id, @Nullable FileState state) throws IOException {
+  private void start(long id, @Nullable FileBackedState state) throws IOException {
     if (members.containsKey(id)) {
       member(id).close();
     }

@@ -11,19 +11,19 @@ import dev.balsa.log.LogSettings;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotReader;
-import dev.balsa.node.FileState;
+import dev.balsa.node.FileBackedState;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.RecordingTransport;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.TestClock;
-import dev.balsa.node.turns.ConsensusMessage;
-import dev.balsa.node.turns.Lifecycle;
-import dev.balsa.node.turns.Mailbox;
-import dev.balsa.node.turns.Mailboxes;
-import dev.balsa.node.turns.NodeContext;
-import dev.balsa.node.turns.Observers;
-import dev.balsa.node.turns.SnapshotterMessage;
+import dev.balsa.node.agents.ConsensusMessage;
+import dev.balsa.node.agents.Lifecycle;
+import dev.balsa.node.agents.Mailbox;
+import dev.balsa.node.agents.Mailboxes;
+import dev.balsa.node.agents.NodeContext;
+import dev.balsa.node.agents.Observers;
+import dev.balsa.node.agents.SnapshotterMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +93,7 @@ public record SnapshotMember(
       Observers observers,
       TestClock clock,
       @Nullable Executor writer,
-      @Nullable FileState fileState)
+      @Nullable FileBackedState fileBackedState)
       throws IOException {
     SegmentedLog log =
         SegmentedLog.open(
@@ -113,7 +113,7 @@ public record SnapshotMember(
             log,
             limits,
             ScrubLimits.NEVER,
-            fileState,
+            fileBackedState,
             NodeSettings.Files.DEFAULT,
             new NodeContext(mailboxes, transport, observers, clock, new Lifecycle(1, observers)),
             writer);

@@ -4,7 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import dev.balsa.core.Bytes;
 import dev.balsa.log.backup.CorruptBackupException;
-import dev.balsa.log.disk.FileChecks;
+import dev.balsa.log.disk.StrictFiles;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.migration.bbolt.BboltReader;
 import java.io.IOException;
@@ -60,7 +60,7 @@ public record RestoredDirectory(
   public static @Nullable RestoredDirectory read(Path database, Path wal) throws IOException {
     List<UnknownFieldSet> records = records(wal.resolve(FIRST_SEGMENT));
     int entries = records.size() - 5;
-    if (entries < 1 || !FileChecks.exists(database)) {
+    if (entries < 1 || !StrictFiles.exists(database)) {
       return null;
     }
     List<Long> types = new ArrayList<>(List.of(CRC, METADATA, SNAPSHOT));
@@ -113,7 +113,7 @@ public record RestoredDirectory(
 
   /** Returns the records of a segment, or none if it is missing, in use, long or malformed. */
   private static List<UnknownFieldSet> records(Path segment) throws IOException {
-    if (!FileChecks.exists(segment)) {
+    if (!StrictFiles.exists(segment)) {
       return List.of();
     }
     ByteBuffer bytes;

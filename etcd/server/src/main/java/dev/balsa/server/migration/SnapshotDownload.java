@@ -6,8 +6,8 @@ import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.SnapshotRequest;
 import dev.balsa.etcd.rpc.SnapshotResponse;
 import dev.balsa.log.Disk;
-import dev.balsa.log.disk.FileChecks;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.disk.StrictFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ public final class SnapshotDownload {
    */
   public static long save(SourceCluster source, Path file) throws IOException {
     Path directory = file.toAbsolutePath().getParent();
-    if (directory == null || !FileChecks.isDirectory(directory)) {
+    if (directory == null || !StrictFiles.isDirectory(directory)) {
       throw new IllegalArgumentException("the directory of " + file + " does not exist");
     }
     Disk disk = FileDisk.at(directory);
@@ -53,7 +53,7 @@ public final class SnapshotDownload {
   /** Replaces a file with a snapshot, syncs its content, and returns its size in bytes. */
   static long download(EtcdClient member, Path file) throws IOException {
     // After this read, the member has applied every acknowledged write.
-    EtcdMirror.revision(member);
+    LiveImport.revision(member);
     // Balsa may scan the whole store before it sends a chunk.
     Duration timeout = SourceCluster.scanTimeout(member);
     Disk disk = FileDisk.at(Objects.requireNonNull(file.toAbsolutePath().getParent()));
@@ -76,7 +76,7 @@ public final class SnapshotDownload {
   }
 
   private static void deleteIfExists(Disk disk, Path file) throws IOException {
-    if (FileChecks.exists(file)) {
+    if (StrictFiles.exists(file)) {
       disk.delete(file.getFileName().toString());
     }
   }

@@ -2,8 +2,8 @@ package dev.balsa.server.rpc;
 
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.log.AsyncLogger;
-import dev.balsa.log.files.CorruptFileException;
-import dev.balsa.log.files.DeletedFileException;
+import dev.balsa.log.statefiles.CorruptFileException;
+import dev.balsa.log.statefiles.DeletedFileException;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestLifecycle;
 import dev.balsa.node.RequestLifecycle.Outcome;

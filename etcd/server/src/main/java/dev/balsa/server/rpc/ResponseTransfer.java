@@ -1,6 +1,6 @@
 package dev.balsa.server.rpc;
 
-import dev.balsa.log.files.StateFiles;
+import dev.balsa.log.statefiles.StateFiles;
 import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.encoding.MessageEncoder;
 import dev.balsa.server.encoding.MessageEncoder.Format;

@@ -17,8 +17,8 @@ import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.net.tls.CurrentCertificates;
 import dev.balsa.node.driver.RaftNode;
-import dev.balsa.node.files.FileStatus;
 import dev.balsa.node.sessions.Sessions;
+import dev.balsa.node.statefiles.StateFileStats;
 import dev.balsa.server.events.EventHub;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -96,7 +96,7 @@ public record ServedMember(
    * raises the size to at most 90% of it.
    */
   public long dbSizeBytes(StoreView view) {
-    FileStatus files = node.fileStatus();
+    StateFileStats files = node.stateFileStats();
     long tableBytes = files.sizeBytes() + files.unlistedBytes();
     return Math.max(view.sizeBytes(), Math.min(tableBytes, view.quotaBytes(limits()) / 10 * 9));
   }

@@ -7,7 +7,7 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.table.BlockingGuard;
-import dev.balsa.log.files.DeletedFileException;
+import dev.balsa.log.statefiles.DeletedFileException;
 import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;

@@ -54,7 +54,7 @@ final class ClientConnection extends ChannelDuplexHandler {
   private final ClientLimits clientLimits;
   private final int fixedBytes;
   private final Queue<ByteBuf> deferred = new ArrayDeque<>(2);
-  private final Set<Turn> turns = new LinkedHashSet<>(2);
+  private final Set<QueuedTask> queuedTasks = new LinkedHashSet<>(2);
   private Charges charges;
 
   /** Whether the client offered HTTP/1.1 in its TLS handshake, which gRPC clients do not. */
@@ -207,7 +207,7 @@ final class ClientConnection extends ChannelDuplexHandler {
    */
   void later(Runnable task) {
     if (channel.isActive()) {
-      new Turn(null, task).enqueue();
+      new QueuedTask(null, task).enqueue();
     } else {
       execute(task);
     }
@@ -215,29 +215,29 @@ final class ClientConnection extends ChannelDuplexHandler {
 
   /** Runs a step of a request in a later turn, unless the request ends first. */
   void later(Exchange exchange, Runnable step) {
-    Turn turn = new Turn(exchange, step);
-    turn.enqueue();
-    exchange.enqueued(turn.remove);
+    QueuedTask queued = new QueuedTask(exchange, step);
+    queued.enqueue();
+    exchange.enqueued(queued.remove);
   }
 
   /** A task that waits in the scheduler. */
-  private final class Turn implements Runnable {
+  private final class QueuedTask implements Runnable {
     private final @Nullable Exchange exchange;
     private final Runnable task;
     private final Runnable remove = this::remove;
 
-    Turn(@Nullable Exchange exchange, Runnable task) {
+    QueuedTask(@Nullable Exchange exchange, Runnable task) {
       this.exchange = exchange;
       this.task = task;
     }
 
     void enqueue() {
-      turns.add(this);
+      queuedTasks.add(this);
       scheduler.enqueue(address, this);
     }
 
     void remove() {
-      turns.remove(this);
+      queuedTasks.remove(this);
       scheduler.remove(address, this);
     }
 
@@ -302,7 +302,7 @@ final class ClientConnection extends ChannelDuplexHandler {
     deferred.forEach(ByteBuf::release);
     deferred.clear();
     ctx.fireChannelInactive();
-    List.copyOf(turns).forEach(Turn::run);
+    List.copyOf(queuedTasks).forEach(QueuedTask::run);
   }
 
   /** Only the socket's own errors arrive here, possibly before any protocol is installed. */

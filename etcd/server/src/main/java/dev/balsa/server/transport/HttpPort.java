@@ -2,7 +2,7 @@ package dev.balsa.server.transport;
 
 import dev.balsa.kv.table.BlockingGuard;
 import dev.balsa.log.AsyncLogger;
-import dev.balsa.log.disk.FileChecks;
+import dev.balsa.log.disk.StrictFiles;
 import dev.balsa.net.tcp.AcceptErrors;
 import dev.balsa.net.tcp.EventLoops;
 import dev.balsa.server.limits.Connections;
@@ -228,7 +228,7 @@ public final class HttpPort implements AutoCloseable {
   /** Deletes the socket of a process that has died, but no socket in use and no file with data. */
   private static void deleteIfStale(UnixDomainSocketAddress address) throws IOException {
     Path file = address.getPath();
-    if (FileChecks.exists(file) && !FileChecks.isDirectory(file) && Files.size(file) == 0) {
+    if (StrictFiles.exists(file) && !StrictFiles.isDirectory(file) && Files.size(file) == 0) {
       try {
         SocketChannel.open(address).close();
       } catch (SocketException notListening) {

@@ -11,12 +11,12 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.Event;
 import dev.balsa.core.HardState;
-import dev.balsa.core.Mark;
 import dev.balsa.core.MemberState;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.core.Message;
 import dev.balsa.core.Message.AppendEntries;
 import dev.balsa.core.Message.AppendEntriesResponse;
+import dev.balsa.core.RarePath;
 import dev.balsa.core.Recovered;
 import dev.balsa.core.Rejection;
 import dev.balsa.core.RoleName;
@@ -37,7 +37,7 @@ class EventHubTest {
   private static final NodeEvent APPLIED = new NodeEvent.Applied(ENTRY, Bytes.EMPTY);
   private final EventHub hub = new EventHub(3, Bytes::utf8);
 
-  private static void turned(EventHub hub, List<Event> events, List<Effect> effects) {
+  private static void afterTurn(EventHub hub, List<Event> events, List<Effect> effects) {
     hub.on(new NodeEvent.TurnEnded(0, STATE, events, effects));
   }
 
@@ -45,7 +45,7 @@ class EventHubTest {
   void formatsEveryEventAndEffectType() {
     EventCursor reader = hub.read(0, false, () -> {});
     Message vote = new Message.RequestVote(1, 3, 5, 6, 4);
-    turned(
+    afterTurn(
         hub,
         List.of(
             new Event.Received(vote),
@@ -65,7 +65,7 @@ class EventHubTest {
             new Effect.Rejected(9, Rejection.NOT_LEADER, 1),
             new Effect.RoleChanged(RoleName.PRE_CANDIDATE, 5),
             new Effect.LeaderChanged(5, 1),
-            new Effect.Noted(Mark.SNAPSHOT_KNOWN)));
+            new Effect.Noted(RarePath.SNAPSHOT_KNOWN)));
     hub.on(APPLIED);
     hub.on(new NodeEvent.Failed(new IllegalStateException("disk \"gone\"")));
     List<JsonNode> lines = reader.fetch(100).stream().map(JsonMapper.shared()::readTree).toList();
@@ -112,7 +112,7 @@ class EventHubTest {
 
   @Test
   void retainsOnlyRareEventsWithoutReaders() {
-    turned(
+    afterTurn(
         hub,
         List.of(new Event.Propose(1, List.of(Bytes.EMPTY)), new Event.Persisted(1)),
         List.of(
@@ -175,7 +175,7 @@ class EventHubTest {
   void overwrittenLinesAreCounted() {
     EventHub small = new EventHub(1, Bytes::utf8, 4);
     for (int term = 1; term <= 10; term++) {
-      turned(small, List.of(), List.of(new Effect.LeaderChanged(term, 1)));
+      afterTurn(small, List.of(), List.of(new Effect.LeaderChanged(term, 1)));
     }
     EventCursor reader = small.read(2, false, () -> {});
     List<JsonNode> lines = reader.fetch(100).stream().map(JsonMapper.shared()::readTree).toList();
@@ -207,7 +207,7 @@ class EventHubTest {
         LongStream.rangeClosed(1, 9).mapToObj(id -> new Address(id, longName)).toList();
     List<Long> voters = addresses.stream().map(Address::member).toList();
     MembershipTarget members = new MembershipTarget(voters, List.of(), addresses);
-    turned(hub, List.of(new Event.ChangeMembership(1, members)), List.of());
+    afterTurn(hub, List.of(new Event.ChangeMembership(1, members)), List.of());
     JsonNode line = JsonMapper.shared().readTree(reader.fetch(1).getFirst());
     assertThat(line.get("text").stringValue()).hasSize(1000).endsWith("…");
   }
@@ -242,7 +242,7 @@ class EventHubTest {
   }
 
   private void write(List<Entry> entries) {
-    turned(hub, List.of(), List.of(new Effect.Persist(1, null, entries, List.of())));
+    afterTurn(hub, List.of(), List.of(new Effect.Persist(1, null, entries, List.of())));
   }
 
   private JsonNode lastLine(EventCursor reader) {
@@ -297,7 +297,7 @@ class EventHubTest {
         .hasSize(EventHub.ENTRIES_SHOWN_MAX)
         .startsWith("[26, 2, c26]")
         .endsWith("[38, 2, c38]", "[39, 3, c39]", "[40, 3, c40]", "[41, 3, c41]");
-    turned(
+    afterTurn(
         hub,
         List.of(),
         List.of(
@@ -311,7 +311,7 @@ class EventHubTest {
     EventHub small = new EventHub(1, Bytes::utf8, 4);
     EventCursor reader = small.read(0, false, () -> {});
     for (int term = 1; term <= 10; term++) {
-      turned(
+      afterTurn(
           small,
           List.of(),
           List.of(new Effect.Persist(term, null, entries(term, term, term), List.of())));
@@ -322,7 +322,7 @@ class EventHubTest {
         .containsExactly("dropped", "state");
     assertThat(entries(lines.getLast())).hasSize(10).endsWith("[10, 10, c10]");
     assertThat(lines.getLast().get("seq").asLong()).isEqualTo(reader.dropped());
-    turned(small, List.of(), List.of(new Effect.Commit(1)));
+    afterTurn(small, List.of(), List.of(new Effect.Commit(1)));
     assertThat(kinds(reader)).containsExactly("commit");
   }
 
@@ -339,7 +339,7 @@ class EventHubTest {
   }
 
   private void receive(Message message) {
-    turned(hub, List.of(new Event.Received(message)), List.of());
+    afterTurn(hub, List.of(new Event.Received(message)), List.of());
   }
 
   private static List<String> kinds(EventCursor reader) {

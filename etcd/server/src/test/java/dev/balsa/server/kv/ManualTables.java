@@ -3,8 +3,8 @@ package dev.balsa.server.kv;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.table.BlockCache;
 import dev.balsa.kv.table.TableSettings;
-import dev.balsa.log.files.CorruptFileException;
-import dev.balsa.log.files.StateFiles;
+import dev.balsa.log.statefiles.CorruptFileException;
+import dev.balsa.log.statefiles.StateFiles;
 import dev.balsa.node.FileJob;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -31,12 +31,12 @@ public final class ManualTables {
   /** Moves everything to tables. No command may be applied meanwhile. */
   public void spill() throws IOException {
     store.freeze();
-    FileJob job = Objects.requireNonNull(store.fileState().spill());
+    FileJob job = Objects.requireNonNull(store.fileBackedState().spill());
     boolean more = true;
     while (more) {
       more = job.step(this::create);
     }
-    store.fileState().use(new Files(List.copyOf(contents.keySet())), job);
+    store.fileBackedState().use(new Files(List.copyOf(contents.keySet())), job);
   }
 
   private OutputStream create(String name) {

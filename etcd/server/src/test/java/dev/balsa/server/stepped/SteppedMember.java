@@ -11,19 +11,19 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.node.Build;
-import dev.balsa.node.FileState;
+import dev.balsa.node.FileBackedState;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.Transport;
+import dev.balsa.node.agents.Agent;
+import dev.balsa.node.agents.AgentRunner;
+import dev.balsa.node.agents.Lifecycle;
+import dev.balsa.node.agents.Scheduler;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.sessions.Sessions;
-import dev.balsa.node.turns.Agent;
-import dev.balsa.node.turns.AgentRunner;
-import dev.balsa.node.turns.Lifecycle;
-import dev.balsa.node.turns.Scheduler;
 import dev.balsa.server.TestSettings;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.TinyTables;
@@ -62,7 +62,7 @@ public final class SteppedMember {
 
   private final AutoSteppedCluster cluster;
   private final Store store;
-  private final @Nullable FileState fileState;
+  private final @Nullable FileBackedState fileBackedState;
   private final Sessions sessions;
   private final List<Runner> runners = new ArrayList<>();
   private final Set<Fault> faults = EnumSet.noneOf(Fault.class);
@@ -74,7 +74,7 @@ public final class SteppedMember {
   SteppedMember(
       AutoSteppedCluster cluster, NodeSettings settings, LogSettings log, @Nullable Store manual) {
     store = manual != null ? manual : newStore();
-    fileState = manual != null ? null : store.fileState();
+    fileBackedState = manual != null ? null : store.fileBackedState();
     sessions = new Sessions(new ObservedStore());
     this.cluster = cluster;
     try {
@@ -310,8 +310,8 @@ public final class SteppedMember {
     }
 
     @Override
-    public @Nullable FileState fileState() {
-      return fileState;
+    public @Nullable FileBackedState fileBackedState() {
+      return fileBackedState;
     }
   }
 }

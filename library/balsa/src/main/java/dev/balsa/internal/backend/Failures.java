@@ -7,8 +7,8 @@ import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
-import dev.balsa.log.files.CorruptFileException;
-import dev.balsa.log.files.DeletedFileException;
+import dev.balsa.log.statefiles.CorruptFileException;
+import dev.balsa.log.statefiles.DeletedFileException;
 import dev.balsa.node.RequestException;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -28,7 +28,9 @@ public final class Failures {
     return convert(thrown, "");
   }
 
-  /** Like {@link #convert(Throwable)}, and appends a {@linkplain Subjects subject} to the text. */
+  /**
+   * Like {@link #convert(Throwable)}, and appends a {@linkplain ErrorContext subject} to the text.
+   */
   public static RuntimeException convert(Throwable thrown, String subject) {
     Throwable failure =
         thrown instanceof CompletionException && thrown.getCause() != null
@@ -54,7 +56,7 @@ public final class Failures {
     try {
       return step.get();
     } catch (RequestFailedException failure) {
-      throw convert(failure, Subjects.of(key));
+      throw convert(failure, ErrorContext.of(key));
     }
   }
 

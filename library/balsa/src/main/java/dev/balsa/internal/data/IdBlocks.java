@@ -46,7 +46,7 @@ public final class IdBlocks implements IdGenerator {
   }
 
   private void fetch(Block used) {
-    ContentionBackoff.Permit permit = requests.turn(key);
+    ContentionBackoff.Permit permit = requests.acquirePermit(key);
     try (permit) {
       if (block.get().end() != used.end()) {
         return;

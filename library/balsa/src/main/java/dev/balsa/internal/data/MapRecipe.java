@@ -6,7 +6,7 @@ import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.locks.RecipeContext;
 import dev.balsa.internal.locks.RegisteredKeys;
-import dev.balsa.internal.locks.StateFollower;
+import dev.balsa.internal.locks.StateWatcher;
 import dev.balsa.internal.requests.ExpiryLeases;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.KeyLayout;
@@ -330,7 +330,7 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
   @Override
   public Subscription follow(Consumer<Map<K, V>> listener) {
     cluster("follow");
-    return StateFollower.start(
+    return StateWatcher.start(
         context,
         all,
         pair -> Map.entry(key(pair), KeyHandle.decode(values, pair)),

@@ -20,7 +20,7 @@ public record Transactions(Requests requests) {
   public <R extends @Nullable Object> R run(Function<Transaction, R> body) {
     RetriedCode.check();
     long deadlineNanos = requests.deadlineNanos();
-    ContentionBackoff.Permit call = requests.backoff().withoutTurn();
+    ContentionBackoff.Permit call = requests.backoff().immediatePermit();
     for (int lost = 0; ; lost++) {
       TransactionRequests buffer = new TransactionRequests(requests, call);
       TransactionAttempt attempt = new TransactionAttempt(buffer);

@@ -2,7 +2,7 @@ package dev.balsa.internal.data;
 
 import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.locks.RecipeContext;
-import dev.balsa.internal.locks.StateFollower;
+import dev.balsa.internal.locks.StateWatcher;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.kv.requests.DeleteRangeRequest;
@@ -81,7 +81,7 @@ public final class ValueRecipe<T> implements DistributedValue<T> {
     if (!(handle.requests() instanceof Requests)) {
       throw new IllegalStateException("cannot follow within a transaction");
     }
-    return StateFollower.start(
+    return StateWatcher.start(
         context,
         RangeRequest.of(handle.key()),
         pair -> Optional.of(KeyHandle.decode(handle.codec(), pair)),

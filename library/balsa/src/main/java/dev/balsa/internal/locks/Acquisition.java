@@ -99,7 +99,7 @@ final class Acquisition {
         return false;
       }
       own = key;
-      if ((isGuardSufficient || awaitTurn(key)) && key.grant()) {
+      if ((isGuardSufficient || awaitAdmission(key)) && key.grant()) {
         return true;
       }
       key.abandon();
@@ -113,7 +113,7 @@ final class Acquisition {
   }
 
   /** Returns false if the deadline passes or the key is lost. */
-  private boolean awaitTurn(LeasedKey key) throws InterruptedException {
+  private boolean awaitAdmission(LeasedKey key) throws InterruptedException {
     while (key.isHeld()) {
       if (queue.admits(key)) {
         return true;

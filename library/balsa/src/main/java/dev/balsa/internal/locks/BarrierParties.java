@@ -18,7 +18,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The parties of a barrier, divided into those that have passed, the next group, and the rest. */
-final class BarrierParties extends KeyMirror {
+final class BarrierParties extends KeyCache {
   /*
    * The key of a crashed party remains until its lease expires, so counting keys is not enough.
    * Once the group is complete, each party confirms by rewriting its key, which proves that all

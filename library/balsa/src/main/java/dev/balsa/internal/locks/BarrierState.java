@@ -22,10 +22,10 @@ record BarrierState(KeyValue pair, int parties, NavigableMap<Long, Long> rounds)
     String[] fields = pair.value().utf8().split("[ :]", -1);
     NavigableMap<Long, Long> rounds = new TreeMap<>();
     for (int i = 1; i + 1 < fields.length; i += 2) {
-      rounds.put(KeyMirror.number(fields[i + 1], 0), KeyMirror.number(fields[i], 0));
+      rounds.put(KeyCache.number(fields[i + 1], 0), KeyCache.number(fields[i], 0));
     }
     return new BarrierState(
-        pair, Math.clamp(KeyMirror.number(fields[0], 1), 1, Integer.MAX_VALUE), rounds);
+        pair, Math.clamp(KeyCache.number(fields[0], 1), 1, Integer.MAX_VALUE), rounds);
   }
 
   /** Returns whether a party arrived before the barrier was deleted and created again. */

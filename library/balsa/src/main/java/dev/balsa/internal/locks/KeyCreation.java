@@ -25,7 +25,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the keys of one waiter under the prefix of a mirror. If the mirror is new, the same
+ * Creates the keys of one waiter under the prefix of a cache. If the cache is new, the same
  * transaction reads the keys that it starts from. Confined to the waiting thread.
  */
 final class KeyCreation implements AutoCloseable {
@@ -50,14 +50,14 @@ final class KeyCreation implements AutoCloseable {
   private record Attempt(GrantedLease lease, Bytes key, CompletableFuture<Response> response) {}
 
   private final RecipeContext context;
-  private final KeyMirror mirror;
+  private final KeyCache cache;
   private final Bytes value;
   private final Guard guard;
   private @Nullable Attempt pending;
 
-  KeyCreation(KeyMirror mirror, String value, Guard guard) {
-    this.context = mirror.context;
-    this.mirror = mirror;
+  KeyCreation(KeyCache cache, String value, Guard guard) {
+    this.context = cache.context;
+    this.cache = cache;
     this.value = Bytes.utf8(value);
     this.guard = guard;
   }
@@ -75,7 +75,7 @@ final class KeyCreation implements AutoCloseable {
     while (true) {
       try {
         if (pending == null) {
-          pending = Failures.naming(mirror.range().key(), () -> send(deadline));
+          pending = Failures.naming(cache.range().key(), () -> send(deadline));
         }
         return finish(pending, changed);
       } catch (RequestFailedException failure) {
@@ -98,32 +98,32 @@ final class KeyCreation implements AutoCloseable {
 
   private Attempt send(Deadline deadline) {
     GrantedLease lease = context.lease().get();
-    Bytes key = Bytes.utf8(mirror.range().key().utf8() + lease.nextName());
+    Bytes key = Bytes.utf8(cache.range().key().utf8() + lease.nextName());
     PutRequest put = PutRequest.of(key, value).withLease(lease.id());
     List<RequestOp> create =
-        mirror.claimFirstRead()
-            ? List.of(put, mirror.range().withLimit(READ_KEYS_MAX))
+        cache.claimFirstRead()
+            ? List.of(put, cache.range().withLimit(READ_KEYS_MAX))
             : List.of(put);
-    return new Attempt(lease, key, mirror.create(guard.apply(create), deadline));
+    return new Attempt(lease, key, cache.create(guard.apply(create), deadline));
   }
 
   private @Nullable LeasedKey finish(Attempt attempt, Signal changed) {
     TxnResponse response =
         (TxnResponse)
             attempt.lease.use(
-                context.requests().result(attempt::response).about(mirror.range())::await);
+                context.requests().result(attempt::response).about(cache.range())::await);
     pending = null;
     ResponseOp last = last(response);
     if (last instanceof RangeResponse read) {
-      mirror.offer(response.revision(), read);
+      cache.offer(response.revision(), read);
     } else if (last instanceof PutResponse) {
       // The first read may have failed.
-      mirror.load();
+      cache.load();
     } else {
       return null;
     }
     LeasedKey created =
-        new LeasedKey(mirror, attempt.lease, attempt.key, response.revision(), changed);
+        new LeasedKey(cache, attempt.lease, attempt.key, response.revision(), changed);
     created.watch();
     return created;
   }

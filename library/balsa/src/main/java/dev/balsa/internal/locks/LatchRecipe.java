@@ -30,7 +30,7 @@ public record LatchRecipe(RecipeContext context, Bytes key, long initialCount)
   private record Id(Bytes key) {}
 
   /** Remembers the last opening, so that a reset or deletion right after it does not hide it. */
-  private static final class Openings extends KeyMirror {
+  private static final class Openings extends KeyCache {
     private long openedRevision;
 
     Openings(RecipeContext context, Bytes key) {
@@ -72,7 +72,7 @@ public record LatchRecipe(RecipeContext context, Bytes key, long initialCount)
   }
 
   private static long countOf(KeyValue pair) {
-    long value = Math.max(0, KeyMirror.number(pair.value().utf8(), Long.MAX_VALUE));
+    long value = Math.max(0, KeyCache.number(pair.value().utf8(), Long.MAX_VALUE));
     return Math.max(0, value - (pair.version() - 1));
   }
 

@@ -34,7 +34,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   private static final String DELETED = "its key was deleted";
 
   final RecipeContext context;
-  private final KeyMirror mirror;
+  private final KeyCache cache;
   private final GrantedLease lease;
   private final Bytes key;
   private final long token;
@@ -58,9 +58,9 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
    */
   private volatile boolean isDeleting;
 
-  LeasedKey(KeyMirror mirror, GrantedLease lease, Bytes key, long token, Signal changed) {
-    this.context = mirror.context;
-    this.mirror = mirror;
+  LeasedKey(KeyCache cache, GrantedLease lease, Bytes key, long token, Signal changed) {
+    this.context = cache.context;
+    this.cache = cache;
     this.lease = lease;
     this.key = key;
     this.token = token;
@@ -72,7 +72,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   /** Starts treating lease expiry or deletion of the key as a loss. */
   final void watch() {
     lease.attach(this);
-    mirror.attach(this);
+    cache.attach(this);
     if (!isHeld()) {
       unwatch();
     } else if (lease.isClosing()) {
@@ -102,7 +102,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   private void unwatch() {
     settleLossActions();
     lease.detach(this);
-    mirror.detach(this);
+    cache.detach(this);
   }
 
   /** Makes the waiting thread check its condition again. */
@@ -293,7 +293,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
     closing.complete(true);
     try {
       TxnRequest deletion = guarded(DeleteRangeRequest.of(key));
-      var response = context.requests().result(() -> mirror.release(deletion)).about(deletion);
+      var response = context.requests().result(() -> cache.release(deletion)).about(deletion);
       return wasHeld && response.awaitUninterruptibly().as(TxnResponse.class).succeeded();
     } catch (RequestFailedException unanswered) {
       Retries.inBackground(context.requests(), lease::isValid, deletion()::await);

@@ -75,7 +75,7 @@ public record QueueKeys(Bytes prefix) {
   long earlierDeliveries(KeyValue element) {
     String key = element.key().utf8();
     // A hyphen in the queue's name is followed by a slash, so it does not start a number.
-    return KeyMirror.number(key.substring(key.lastIndexOf('-') + 1), 0);
+    return KeyCache.number(key.substring(key.lastIndexOf('-') + 1), 0);
   }
 
   private Bytes below(String rest) {

@@ -41,7 +41,7 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
 
   private ReceivedElement(
       DelayedElements delayed,
-      KeyMirror marker,
+      KeyCache marker,
       GrantedLease lease,
       KeyValue element,
       Codec<T> codec) {
@@ -61,9 +61,9 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
     long revision = element.modRevision();
     Bytes key = take.marker(element.key());
     KeyValue marker = new KeyValue(key, take.holder(), revision, revision, 1, lease.id());
-    try (KeyMirror mirror = new KeyMirror(delayed.context(), RangeRequest.of(key))) {
-      ReceivedElement<T> delivery = new ReceivedElement<>(delayed, mirror, lease, element, codec);
-      mirror.offer(revision, new RangeResponse(revision, List.of(marker), false, 1));
+    try (KeyCache cache = new KeyCache(delayed.context(), RangeRequest.of(key))) {
+      ReceivedElement<T> delivery = new ReceivedElement<>(delayed, cache, lease, element, codec);
+      cache.offer(revision, new RangeResponse(revision, List.of(marker), false, 1));
       delivery.watch();
       return delivery;
     }

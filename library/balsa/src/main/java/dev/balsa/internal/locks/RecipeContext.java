@@ -47,8 +47,8 @@ public final class RecipeContext {
   private final AtomicLong delayedElements = new AtomicLong();
   private final Set<ElectionRecipe> elections = Collections.synchronizedSet(new LinkedHashSet<>());
   private final CallbackList<Runnable> lossActions;
-  private final Map<Record, KeyMirror> mirrors = new LinkedHashMap<>();
-  private final IdentityHashMap<KeyMirror, Record> mirrorIds = new IdentityHashMap<>();
+  private final Map<Record, KeyCache> caches = new LinkedHashMap<>();
+  private final IdentityHashMap<KeyCache, Record> cacheIds = new IdentityHashMap<>();
 
   /**
    * Creates a context that stops when the backend does.
@@ -146,21 +146,21 @@ public final class RecipeContext {
     return range(response, response.succeeded() ? 1 : 0);
   }
 
-  /** Returns the open mirror with an ID, or a new one. The caller must close it. */
-  synchronized <M extends KeyMirror> M share(Record id, Class<M> type, Supplier<M> create) {
-    KeyMirror mirror = mirrors.get(id);
-    if (mirror == null || !mirror.retain()) {
-      mirror = create.get();
-      mirrors.put(id, mirror);
-      mirrorIds.put(mirror, id);
+  /** Returns the open cache with an ID, or a new one. The caller must close it. */
+  synchronized <M extends KeyCache> M share(Record id, Class<M> type, Supplier<M> create) {
+    KeyCache cache = caches.get(id);
+    if (cache == null || !cache.retain()) {
+      cache = create.get();
+      caches.put(id, cache);
+      cacheIds.put(cache, id);
     }
-    return type.cast(mirror);
+    return type.cast(cache);
   }
 
-  synchronized void forget(KeyMirror closed) {
-    Record id = mirrorIds.remove(closed);
+  synchronized void forget(KeyCache closed) {
+    Record id = cacheIds.remove(closed);
     if (id != null) {
-      mirrors.remove(id, closed);
+      caches.remove(id, closed);
     }
   }
 
@@ -189,9 +189,9 @@ public final class RecipeContext {
    * Deletes the registered keys now, because another hold may keep the lease from being revoked.
    */
   private void closeRegistrations() {
-    List<KeyMirror> open;
+    List<KeyCache> open;
     synchronized (this) {
-      open = List.copyOf(mirrors.values());
+      open = List.copyOf(caches.values());
     }
     var deletions =
         open.stream()

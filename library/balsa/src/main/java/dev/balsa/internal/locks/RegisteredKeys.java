@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * The keys that an instance has registered in one map. They share one watch, which finds the keys
  * that need a write, and one thread, which exists only while there are such keys. Thread-safe.
  */
-public final class RegisteredKeys extends KeyMirror {
+public final class RegisteredKeys extends KeyCache {
   private static final System.Logger LOGGER = AsyncLogger.of(Registration.class);
 
   /** The maximum number of writes in flight. */
@@ -37,7 +37,7 @@ public final class RegisteredKeys extends KeyMirror {
 
   private record Id(Bytes prefix) {}
 
-  /** Each key is a user of this mirror. */
+  /** Each key is a user of this cache. */
   private final Map<Bytes, RegisteredKey> keys = new LinkedHashMap<>();
 
   private final SequencedSet<RegisteredKey> pending = new LinkedHashSet<>();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The keys under a prefix, ordered by create revision. This is etcd's lock recipe, generalized with
  * weights: a key is admitted when it fits into the capacity together with all older keys.
  */
-final class WaitQueue extends KeyMirror {
+final class WaitQueue extends KeyCache {
   /*
    * A copy that contains a waiter's key also contains every older key that still exists. Older keys
    * can only disappear or lose weight, so a stale copy can delay a waiter but cannot admit it early.

@@ -11,7 +11,7 @@ import dev.balsa.kv.Store;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.node.CommandClass;
-import dev.balsa.node.FileState;
+import dev.balsa.node.FileBackedState;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.StateMachine;
 import java.io.ByteArrayInputStream;
@@ -270,8 +270,8 @@ public final class CombinedMachine implements StateMachine {
   }
 
   @Override
-  public @Nullable FileState fileState() {
-    return store.fileState();
+  public @Nullable FileBackedState fileBackedState() {
+    return store.fileBackedState();
   }
 
   @Override

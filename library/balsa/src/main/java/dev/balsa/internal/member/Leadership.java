@@ -39,14 +39,14 @@ public final class Leadership implements NodeObserver {
   @Override
   public void on(NodeEvent event) {
     switch (event) {
-      case NodeEvent.TurnEnded turn -> turned(turn.effects());
+      case NodeEvent.TurnEnded turn -> afterTurn(turn.effects());
       case NodeEvent.Applied applied -> applied(applied.entry());
       case NodeEvent.Failed ignored -> leads(0);
       default -> {}
     }
   }
 
-  private void turned(List<Effect> effects) {
+  private void afterTurn(List<Effect> effects) {
     for (Effect effect : effects) {
       if (effect instanceof Effect.RoleChanged(RoleName role, long term)) {
         leads(role == RoleName.LEADER ? term : 0);

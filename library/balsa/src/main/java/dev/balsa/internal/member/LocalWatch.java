@@ -12,7 +12,7 @@ import dev.balsa.kv.watch.WatchRequest;
 import dev.balsa.kv.watch.WatchResponse;
 import dev.balsa.kv.watch.WatchSink;
 import dev.balsa.kv.watch.WatchStream;
-import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.statefiles.CorruptFileException;
 import java.util.List;
 
 /** A watch on a member's own store. Its state is guarded by the {@link KeyWatches}. */

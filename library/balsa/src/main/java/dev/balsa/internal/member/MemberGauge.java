@@ -121,27 +121,27 @@ public enum MemberGauge {
             "balsa.tables",
             "Number of tables in the latest snapshot; 0 while the store is on the heap.",
             false,
-            () -> node.fileStatus().files()),
+            () -> node.stateFileStats().files()),
         new Metric(
             "balsa.tables.bytes",
             "Size of the tables in the latest snapshot.",
             false,
-            () -> node.fileStatus().sizeBytes()),
+            () -> node.stateFileStats().sizeBytes()),
         new Metric(
             "balsa.tables.unlisted.bytes",
             "Size of the tables that are unfinished or about to be deleted.",
             false,
-            () -> node.fileStatus().unlistedBytes()),
+            () -> node.stateFileStats().unlistedBytes()),
         new Metric(
             "balsa.tables.written.bytes",
             "Bytes written to tables by snapshots, merges and cleaning.",
             true,
-            () -> node.fileStatus().writtenBytes()),
+            () -> node.stateFileStats().writtenBytes()),
         new Metric(
             "balsa.apply.pauses",
             "Times that the member stopped applying entries until its tables were written.",
             true,
-            () -> node.fileStatus().pauses()),
+            () -> node.stateFileStats().pauses()),
         new Metric("balsa.cache.bytes", "Bytes in the cache of tables.", false, cache::sizeBytes),
         new Metric("balsa.cache.hits", "Lookups that the cache served.", true, cache::hits),
         new Metric("balsa.cache.misses", "Lookups that missed the cache.", true, cache::misses));

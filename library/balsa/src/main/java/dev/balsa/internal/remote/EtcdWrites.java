@@ -37,7 +37,7 @@ final class EtcdWrites implements Writes {
   private final FailoverConnection connection;
   private final EventLoop loop;
   private final Bytes epochKey;
-  private final KeyOrder order;
+  private final WriteSequencer order;
   private final QueueEnds heads = new QueueEnds();
   private final QueueEnds tails = new QueueEnds();
 
@@ -50,7 +50,7 @@ final class EtcdWrites implements Writes {
     this.connection = connection;
     this.loop = loop;
     this.epochKey = epochKey;
-    this.order = new KeyOrder(loop);
+    this.order = new WriteSequencer(loop);
     this.epoch = new Lazy<>(loop, this::startEpoch);
   }
 

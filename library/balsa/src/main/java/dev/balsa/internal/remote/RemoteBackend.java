@@ -25,7 +25,7 @@ import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.log.AsyncLogger;
-import dev.balsa.node.turns.Quota;
+import dev.balsa.node.agents.Quota;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,9 +1,9 @@
 package dev.balsa.internal.remote;
 
 import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.backend.ErrorContext;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.RevisionParts;
-import dev.balsa.internal.backend.Subjects;
 import dev.balsa.internal.backend.Watch;
 import dev.balsa.internal.backend.WatchListener;
 import dev.balsa.kv.history.Change;
@@ -365,8 +365,8 @@ final class RemoteWatches {
             && rejected.error() != KvError.INVALID_AUTH_TOKEN
             && rejected.error() != KvError.AUTH_OLD_REVISION) {
           List.copyOf(watches)
-              .forEach(
-                  watch -> watch.fail(Failures.convert(failure, Subjects.of(watch.keys.from()))));
+              .forEach(watch ->
+                  watch.fail(Failures.convert(failure, ErrorContext.of(watch.keys.from()))));
         }
       });
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param timeoutMillis the maximum time to wait for one response
  * @param subject returns the suffix of error messages; see {@link
- *     dev.balsa.internal.backend.Subjects}
+ *     dev.balsa.internal.backend.ErrorContext}
  */
 public record BlockingCall(
     ApplicationThreads threads, long timeoutMillis, Kind kind, Supplier<String> subject) {

@@ -150,7 +150,7 @@ public final class ContentionBackoff {
   }
 
   /** Returns a permit without waiting, for a call that does not know its key in advance. */
-  public Permit withoutTurn() {
+  public Permit immediatePermit() {
     return new Permit(null);
   }
 

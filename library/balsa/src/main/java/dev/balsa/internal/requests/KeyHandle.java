@@ -147,7 +147,7 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
       RetriedCode.check();
     }
     long deadlineNanos = requests.cluster().deadlineNanos();
-    try (ContentionBackoff.Permit permit = requests.turn(key)) {
+    try (ContentionBackoff.Permit permit = requests.acquirePermit(key)) {
       KeyValue pair = first(requests.range(RangeRequest.of(key)).await());
       while (true) {
         RequestOp change = decision.apply(pair);

@@ -1,7 +1,7 @@
 package dev.balsa.internal.requests;
 
+import dev.balsa.internal.backend.ErrorContext;
 import dev.balsa.internal.backend.Failures;
-import dev.balsa.internal.backend.Subjects;
 import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.kv.requests.Request;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +60,7 @@ public final class PendingResult<A, T extends @Nullable Object> {
 
   /** Returns the same request, whose errors name the keys of the given one. */
   public PendingResult<A, T> about(Request keys) {
-    return about(() -> Subjects.of(keys));
+    return about(() -> ErrorContext.of(keys));
   }
 
   /** Returns the same request, whose error messages end with the given text. */

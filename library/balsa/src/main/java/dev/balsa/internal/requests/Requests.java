@@ -4,10 +4,10 @@ import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Backend;
+import dev.balsa.internal.backend.ErrorContext;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.backend.Replica;
-import dev.balsa.internal.backend.Subjects;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.CallbackList;
 import dev.balsa.internal.threads.RetriedCode;
@@ -193,7 +193,7 @@ public final class Requests implements StoreRequests {
   }
 
   @Override
-  public ContentionBackoff.Permit turn(Bytes key) {
+  public ContentionBackoff.Permit acquirePermit(Bytes key) {
     return backoff.acquire(key);
   }
 
@@ -220,7 +220,7 @@ public final class Requests implements StoreRequests {
     if (isOver(deadlineNanos)) {
       throw new RejectedException(
           RejectedException.Reason.CONFLICT,
-          "too many concurrent writes; it is safe to retry" + Subjects.of(key));
+          "too many concurrent writes; it is safe to retry" + ErrorContext.of(key));
     }
   }
 

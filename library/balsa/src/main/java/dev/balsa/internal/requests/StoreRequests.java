@@ -30,7 +30,7 @@ public interface StoreRequests {
       RangeRequest structure, RangeRequest range, long staleMillisMax);
 
   /** Waits until the caller may start a read-modify-write of a key. */
-  ContentionBackoff.Permit turn(Bytes key);
+  ContentionBackoff.Permit acquirePermit(Bytes key);
 
   /** Returns the requests of the instance, outside any transaction. */
   Requests cluster();

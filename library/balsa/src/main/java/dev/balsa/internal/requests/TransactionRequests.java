@@ -3,7 +3,7 @@ package dev.balsa.internal.requests;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Backend;
-import dev.balsa.internal.backend.Subjects;
+import dev.balsa.internal.backend.ErrorContext;
 import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.Compare;
@@ -415,11 +415,11 @@ public final class TransactionRequests implements StoreRequests {
         ? new RejectedException(
             RejectedException.Reason.UNAVAILABLE,
             "a time to live elapsed before the transaction could commit"
-                + Subjects.of(written.keySet().stream()))
+                + ErrorContext.of(written.keySet().stream()))
         : new RejectedException(
             RejectedException.Reason.CONFLICT,
             "the transaction kept conflicting with concurrent writes; it is safe to retry"
-                + Subjects.of(conditions.stream().map(Compare::key)));
+                + ErrorContext.of(conditions.stream().map(Compare::key)));
   }
 
   public boolean hasWrites() {
@@ -501,8 +501,8 @@ public final class TransactionRequests implements StoreRequests {
   }
 
   @Override
-  public ContentionBackoff.Permit turn(Bytes key) {
-    return cluster.backoff().withoutTurn();
+  public ContentionBackoff.Permit acquirePermit(Bytes key) {
+    return cluster.backoff().immediatePermit();
   }
 
   @Override

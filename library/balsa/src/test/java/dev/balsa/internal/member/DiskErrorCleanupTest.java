@@ -10,7 +10,7 @@ import dev.balsa.testing.Effort;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testing.SystemTest;
 import dev.balsa.testing.TinyTables;
-import dev.balsa.testing.files.MemoryVolume;
+import dev.balsa.testing.filesystem.MemoryVolume;
 import java.io.IOException;
 import java.util.Set;
 import java.util.SplittableRandom;

@@ -17,16 +17,16 @@ class MemberLogTest {
 
   @Test
   void logsLeaderChanges() {
-    turned(new Effect.RoleChanged(RoleName.FOLLOWER, 5), new Effect.LeaderChanged(5, 2));
-    turned(new Effect.Commit(7));
-    turned(new Effect.LeaderChanged(6, HardState.NONE));
+    afterTurn(new Effect.RoleChanged(RoleName.FOLLOWER, 5), new Effect.LeaderChanged(5, 2));
+    afterTurn(new Effect.Commit(7));
+    afterTurn(new Effect.LeaderChanged(6, HardState.NONE));
     assertThat(lines)
         .containsExactly(
             "INFO member 3 has member 2 as leader in term 5",
             "INFO member 3 has no leader in term 6");
   }
 
-  private void turned(Effect... effects) {
+  private void afterTurn(Effect... effects) {
     log.on(
         new NodeEvent.TurnEnded(
             0, MemberState.stopped(3, HardState.INITIAL, 0), List.of(), List.of(effects)));

@@ -15,10 +15,10 @@ import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.table.BlockCache;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.disk.FileDisk;
-import dev.balsa.log.files.FileDrafts;
-import dev.balsa.log.files.FileList;
-import dev.balsa.log.files.ListedFile;
-import dev.balsa.log.files.StateDirectory;
+import dev.balsa.log.statefiles.FileDrafts;
+import dev.balsa.log.statefiles.FileList;
+import dev.balsa.log.statefiles.ListedFile;
+import dev.balsa.log.statefiles.StateDirectory;
 import dev.balsa.node.FileJob;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ class ReaderQueueTest {
   void fill() throws IOException {
     put("cold");
     store.freeze();
-    FileJob spill = Objects.requireNonNull(store.fileState().spill());
+    FileJob spill = Objects.requireNonNull(store.fileBackedState().spill());
     try (StateDirectory files = new StateDirectory(FileDisk.at(directory));
         FileDrafts drafts = files.newFiles()) {
       boolean more = true;
@@ -50,7 +50,7 @@ class ReaderQueueTest {
       }
       FileList list = new FileList(drafts.finish());
       files.setListed(list);
-      store.fileState().use(files.open(list), spill);
+      store.fileBackedState().use(files.open(list), spill);
     }
     put("recent");
   }

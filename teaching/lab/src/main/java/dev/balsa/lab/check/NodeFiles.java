@@ -1,7 +1,7 @@
 package dev.balsa.lab.check;
 
-import dev.balsa.lab.mirror.JsonObjects;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.JsonObjects;
+import dev.balsa.lab.nodefiles.Layout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -58,7 +58,7 @@ final class Cluster {
 
     default void running(StudentNode node, Move cause, @Nullable Envelope received) {}
 
-    default void turned(StudentNode node, Turn turn) {}
+    default void afterTurn(StudentNode node, Turn turn) {}
 
     default void sent(Envelope envelope) {}
 
@@ -299,7 +299,7 @@ final class Cluster {
     lastCalls[node.id()][received == null ? 0 : received.from()] = ++calls;
     observer.running(node, cause, received);
     Turn turn = node.run(cause.kind(), received, handler);
-    observer.turned(node, turn);
+    observer.afterTurn(node, turn);
     if (departure == null) {
       rules.check(turn, node.server());
     }

@@ -153,7 +153,7 @@ final class ReplayRecorder implements Cluster.Observer {
   }
 
   @Override
-  public void turned(StudentNode node, Turn turn) {
+  public void afterTurn(StudentNode node, Turn turn) {
     addPrinted();
     if (!call.isEmpty()) {
       endCall(CallText.after(node, turn));

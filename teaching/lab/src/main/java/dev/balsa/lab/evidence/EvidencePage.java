@@ -2,7 +2,7 @@ package dev.balsa.lab.evidence;
 
 import static dev.balsa.lab.evidence.Markup.text;
 
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.submission.Inspection;
 import dev.balsa.lab.submission.Quiz;
 import dev.balsa.lab.submission.Scenes;

@@ -3,7 +3,7 @@ package dev.balsa.lab.evidence;
 import static dev.balsa.lab.evidence.Markup.length;
 import static dev.balsa.lab.evidence.Markup.text;
 
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.transcript.Moment;
 import dev.balsa.lab.transcript.Moment.Committed;
 import dev.balsa.lab.transcript.Moment.Elected;

@@ -2,9 +2,9 @@ package dev.balsa.lab.page;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.balsa.lab.mirror.ConsoleWording;
-import dev.balsa.lab.mirror.Layout;
-import dev.balsa.lab.mirror.MirrorFiles;
+import dev.balsa.lab.nodefiles.ConsoleWording;
+import dev.balsa.lab.nodefiles.Layout;
+import dev.balsa.lab.nodefiles.MirrorFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.balsa.lab.page;
 import dev.balsa.etcd.client.ClientSettings;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.faults.LocalCluster;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.transcript.Assignment;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

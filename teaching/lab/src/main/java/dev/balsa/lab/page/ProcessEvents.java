@@ -2,7 +2,7 @@ package dev.balsa.lab.page;
 
 import dev.balsa.faults.ChildProcess;
 import dev.balsa.faults.LocalCluster;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.process.ProcessRecord;
 import dev.balsa.lab.process.ProcessRegistry;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.balsa.lab.page;
 
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

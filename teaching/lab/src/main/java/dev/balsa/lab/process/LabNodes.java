@@ -4,7 +4,7 @@ import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.LocalMember;
 import dev.balsa.faults.MemberCommand;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

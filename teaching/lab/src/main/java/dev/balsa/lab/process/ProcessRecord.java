@@ -1,6 +1,6 @@
 package dev.balsa.lab.process;
 
-import dev.balsa.lab.mirror.JsonObjects;
+import dev.balsa.lab.nodefiles.JsonObjects;
 import java.util.Optional;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.node.ObjectNode;

@@ -1,7 +1,7 @@
 package dev.balsa.lab.process;
 
 import dev.balsa.faults.Signals;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

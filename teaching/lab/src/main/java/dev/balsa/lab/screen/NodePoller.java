@@ -3,7 +3,7 @@ package dev.balsa.lab.screen;
 import dev.balsa.faults.ChildProcess;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.NodeView;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.script.LabCluster;
 import java.io.IOException;
 import java.time.Duration;

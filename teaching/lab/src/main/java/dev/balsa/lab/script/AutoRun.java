@@ -2,7 +2,7 @@ package dev.balsa.lab.script;
 
 import dev.balsa.lab.check.Fact;
 import dev.balsa.lab.check.Requirement;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.process.BusyException;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.submission.Inspection;

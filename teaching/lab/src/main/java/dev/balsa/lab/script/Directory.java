@@ -1,9 +1,9 @@
 package dev.balsa.lab.script;
 
 import dev.balsa.faults.FileTrees;
-import dev.balsa.lab.mirror.ConsoleWording;
-import dev.balsa.lab.mirror.DirectorySettings;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.ConsoleWording;
+import dev.balsa.lab.nodefiles.DirectorySettings;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.page.Recording;
 import dev.balsa.lab.process.ProcessRecord;
 import dev.balsa.lab.process.ProcessRegistry;

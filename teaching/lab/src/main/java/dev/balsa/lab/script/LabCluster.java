@@ -11,7 +11,7 @@ import dev.balsa.lab.check.LeadershipChecks;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.check.Requirement;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.page.LabActions;
 import dev.balsa.lab.page.Observation;
 import dev.balsa.lab.page.PageServer;

@@ -1,6 +1,6 @@
 package dev.balsa.lab.script;
 
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.process.BusyException;
 import java.io.IOException;
 import java.util.List;

@@ -13,7 +13,7 @@ import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.Outcome;
 import dev.balsa.lab.check.Requirement;
 import dev.balsa.lab.lesson.Narrator;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.DataDirectoryException;

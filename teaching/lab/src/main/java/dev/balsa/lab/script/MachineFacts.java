@@ -1,6 +1,6 @@
 package dev.balsa.lab.script;
 
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.process.PortOwner;
 import java.io.File;
 import java.io.IOException;

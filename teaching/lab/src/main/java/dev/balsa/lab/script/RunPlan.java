@@ -1,6 +1,6 @@
 package dev.balsa.lab.script;
 
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;

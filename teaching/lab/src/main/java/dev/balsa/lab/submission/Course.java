@@ -1,7 +1,7 @@
 package dev.balsa.lab.submission;
 
-import dev.balsa.lab.mirror.AtomicFile;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.AtomicFile;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.transcript.Assignment;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package dev.balsa.lab.submission;
 
-import dev.balsa.lab.mirror.Layout;
-import dev.balsa.lab.mirror.MirrorFiles;
+import dev.balsa.lab.nodefiles.Layout;
+import dev.balsa.lab.nodefiles.MirrorFiles;
 import dev.balsa.lab.transcript.Assignment;
 import dev.balsa.lab.transcript.InconsistencyException;
 import dev.balsa.lab.transcript.Moment;

@@ -1,6 +1,6 @@
 package dev.balsa.lab.submission;
 
-import dev.balsa.lab.mirror.JsonObjects;
+import dev.balsa.lab.nodefiles.JsonObjects;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

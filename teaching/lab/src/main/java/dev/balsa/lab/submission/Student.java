@@ -1,7 +1,7 @@
 package dev.balsa.lab.submission;
 
-import dev.balsa.lab.mirror.AtomicFile;
-import dev.balsa.lab.mirror.JsonObjects;
+import dev.balsa.lab.nodefiles.AtomicFile;
+import dev.balsa.lab.nodefiles.JsonObjects;
 import dev.balsa.server.events.PythonJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

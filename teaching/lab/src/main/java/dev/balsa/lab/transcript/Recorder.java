@@ -7,7 +7,7 @@ import dev.balsa.core.Effect;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.RoleName;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;

@@ -2,7 +2,7 @@ package dev.balsa.lab.transcript;
 
 import dev.balsa.core.Check;
 import dev.balsa.core.json.JsonWriter;
-import dev.balsa.lab.mirror.JsonObjects;
+import dev.balsa.lab.nodefiles.JsonObjects;
 import dev.balsa.lab.transcript.Moment.Committed;
 import dev.balsa.lab.transcript.Moment.Elected;
 import dev.balsa.lab.transcript.Moment.Exited;

@@ -47,7 +47,7 @@ class ChecksTest {
   }
 
   @Test
-  void lc19_oneLeader() {
+  void oneLeader() {
     List<NodeView> views = List.of(view(1, "leader", 1, 1), view(2, "follower", 1, 1));
     List<NodeFiles> files = List.of(good(1), good(2));
     passes(new LeadershipChecks.OneLeader(views, files, node -> "127.0.0.1:" + (7999 + node)));
@@ -61,7 +61,7 @@ class ChecksTest {
   }
 
   @Test
-  void lc09And29_noLeader() {
+  void noLeader() {
     passes(
         new LeadershipChecks.NoLeader(Requirement.LC_09, List.of(view(1, "follower", 0, 0)), 10));
     fails(new LeadershipChecks.NoLeader(Requirement.LC_09, List.of(view(1, "leader", 1, 1)), 10));
@@ -69,7 +69,7 @@ class ChecksTest {
   }
 
   @Test
-  void lc20_lossOnce() {
+  void lossOnce() {
     String lost = "Leader is now: None\n";
     passes(
         new LeadershipChecks.LossOnce(
@@ -80,7 +80,7 @@ class ChecksTest {
   }
 
   @Test
-  void lc12_pythonStyle() {
+  void pythonStyle() {
     passes(new FileFormatChecks.PythonStyle(List.of(good(1))));
     fails(
         new FileFormatChecks.PythonStyle(
@@ -89,7 +89,7 @@ class ChecksTest {
   }
 
   @Test
-  void lc13_storage() {
+  void storage() {
     passes(new FileFormatChecks.Storage(List.of(good(1)), Map.of(1L, 1L)));
     fails(new FileFormatChecks.Storage(List.of(good(1)), Map.of(1L, 2L)), "at least 2");
     fails(
@@ -98,7 +98,7 @@ class ChecksTest {
   }
 
   @Test
-  void lc14_stateIsFold() {
+  void stateIsFold() {
     passes(new FileFormatChecks.StateIsFold(List.of(good(1), second(2))));
     fails(
         new FileFormatChecks.StateIsFold(
@@ -108,7 +108,7 @@ class ChecksTest {
   }
 
   @Test
-  void lc15_parse() {
+  void parse() {
     passes(new FileFormatChecks.Parse(List.of(good(1))));
     fails(
         new FileFormatChecks.Parse(List.of(files(1, "{\"term\": 1", 1, "{}\n", ""))), "line feed");

@@ -2,7 +2,7 @@ package dev.balsa.lab.evidence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.submission.Inspection;
 import dev.balsa.lab.submission.LabFixtures;
 import java.nio.file.Files;

@@ -50,7 +50,7 @@ class NarratorTest {
   }
 
   @Test
-  void lc37_logsEveryNextIndexStep() {
+  void logsEveryNextIndexStep() {
     turn(List.of(rejection(10)), List.of(probe(9)));
     turn(List.of(), List.of(probe(9)));
     turn(List.of(rejection(9)), List.of(probe(3)));
@@ -87,7 +87,7 @@ class NarratorTest {
   }
 
   @Test
-  void lc39_logsSnapshotOnSenderAndReceiver() {
+  void logsSnapshotOnSenderAndReceiver() {
     turn(
         List.of(new Event.SnapshotTaken(META, 20)),
         List.of(

@@ -3,7 +3,7 @@ package dev.balsa.lab.page;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.balsa.lab.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.faults.Signals;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ class ProcessRegistryTest {
 
   @Test
   @SystemTest
-  void lc50_listsAndStopsRunningProcess() throws Exception {
+  void listsAndStopsRunningProcess() throws Exception {
     Process process = sleeper();
     try {
       ProcessRecord record = started(process, 2);
@@ -48,7 +48,7 @@ class ProcessRegistryTest {
 
   @Test
   @SystemTest
-  void lc50_ignoresProcessWithReusedPid() throws Exception {
+  void ignoresProcessWithReusedPid() throws Exception {
     Process process = sleeper();
     try {
       ProcessRecord real = started(process, 1);

@@ -8,7 +8,7 @@ class FlappingTest {
   private static final long SECOND = 1_000_000_000L;
 
   @Test
-  void lc52_detectsThreeTermChangesWithinWindow() {
+  void detectsThreeTermChangesWithinWindow() {
     FlappingDetector flapping = new FlappingDetector();
     for (int term = 1; term <= 4; term++) {
       flapping.see(term * SECOND, term);

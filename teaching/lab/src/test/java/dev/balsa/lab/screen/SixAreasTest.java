@@ -59,7 +59,7 @@ class SixAreasTest {
   }
 
   @Test
-  void lc44_sixAreasOn80By24() {
+  void sixAreasOn80By24() {
     ClusterScreen areas =
         new ClusterScreen(" lab watch", List.of("A hint."), three(), 2, false, " q quit");
     assertThat(draw(areas, 80, 24)).isEqualTo(Snapshot.AREAS);

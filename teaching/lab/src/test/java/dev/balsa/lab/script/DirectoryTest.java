@@ -3,8 +3,8 @@ package dev.balsa.lab.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.lab.mirror.DirectorySettings;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.DirectorySettings;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.process.ProcessRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +15,7 @@ class DirectoryTest {
   @TempDir private Path directory;
 
   @Test
-  void lc46_deletesOnlyLabFilesAndRecreatesConsoleLogs() throws Exception {
+  void deletesOnlyLabFilesAndRecreatesConsoleLogs() throws Exception {
     Layout layout = new Layout(directory, 3, 8000);
     Files.createDirectories(layout.store(1));
     Files.writeString(layout.store(1).resolve("segment"), "x");
@@ -45,7 +45,7 @@ class DirectoryTest {
   }
 
   @Test
-  void lc46_deletesNothingWhileNodeIsRunning() throws Exception {
+  void deletesNothingWhileNodeIsRunning() throws Exception {
     Layout layout = new Layout(directory, 3, 8000);
     new ProcessRegistry(directory).register(2);
     Files.writeString(layout.mirrors(1).log(), "x\n");

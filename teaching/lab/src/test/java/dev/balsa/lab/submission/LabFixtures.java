@@ -1,8 +1,8 @@
 package dev.balsa.lab.submission;
 
-import dev.balsa.lab.mirror.ConsoleLog;
-import dev.balsa.lab.mirror.Layout;
-import dev.balsa.lab.mirror.MirrorFiles;
+import dev.balsa.lab.nodefiles.ConsoleLog;
+import dev.balsa.lab.nodefiles.Layout;
+import dev.balsa.lab.nodefiles.MirrorFiles;
 import dev.balsa.lab.transcript.Assignment;
 import java.io.IOException;
 import java.io.InputStream;

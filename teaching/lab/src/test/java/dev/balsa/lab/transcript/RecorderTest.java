@@ -13,7 +13,7 @@ import dev.balsa.core.RoleName;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.PutRequest;
-import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.FaultsTest;

@@ -17,7 +17,7 @@ import dev.balsa.log.LogSettings;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.listing.LogScanner;
-import dev.balsa.log.segments.Scrub;
+import dev.balsa.log.segments.LogScrub;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotWriter;
 import java.io.IOException;
@@ -128,9 +128,9 @@ public final class LogTarget implements FuzzTarget {
       that(entries.getFirst().index() == next, "another entry was read");
       next += entries.size();
     }
-    try (Scrub scrub = log.scrub()) {
+    try (LogScrub scrub = log.scrub()) {
       do {
-        scrub.step(Scrub.BUFFER_BYTES);
+        scrub.step(LogScrub.BUFFER_BYTES);
       } while (!scrub.isBetweenRounds());
     }
     HardState stored = log.recovered().hardState();

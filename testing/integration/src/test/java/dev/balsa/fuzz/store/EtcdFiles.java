@@ -15,7 +15,7 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.backup.CorruptBackupException;
 import dev.balsa.log.disk.FileDisk;
-import dev.balsa.log.files.StateDirectory;
+import dev.balsa.log.statefiles.StateDirectory;
 import dev.balsa.server.migration.EtcdImport;
 import dev.balsa.server.migration.RestoredDirectory;
 import dev.balsa.server.migration.bbolt.BboltWriter;

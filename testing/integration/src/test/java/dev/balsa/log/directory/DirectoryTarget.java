@@ -15,7 +15,7 @@ import dev.balsa.log.backup.CorruptBackupException;
 import dev.balsa.log.backup.LogBackup;
 import dev.balsa.log.backup.NewMember;
 import dev.balsa.log.segments.SegmentedLog;
-import dev.balsa.testing.files.MemoryVolume;
+import dev.balsa.testing.filesystem.MemoryVolume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

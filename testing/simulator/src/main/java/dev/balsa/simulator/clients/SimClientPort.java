@@ -3,10 +3,10 @@ package dev.balsa.simulator.clients;
 import dev.balsa.core.Bytes;
 import dev.balsa.node.RequestLifecycle;
 import dev.balsa.node.RequestLifecycle.Outcome;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.World;
-import dev.balsa.simulator.marks.SimMarks;
 import dev.balsa.simulator.plan.Plan;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -87,7 +87,7 @@ final class SimClientPort {
 
   private void propose(Call<Bytes> call, Bytes command) {
     if (!call.lifecycle.propose()) {
-      world.mark(SimMarks.WORK_DROPPED);
+      world.reached(SimPaths.WORK_DROPPED);
       return;
     }
     CompletableFuture<Bytes> future = process.node().propose(command);
@@ -139,7 +139,7 @@ final class SimClientPort {
     if (!isLong(bytes)) {
       call.respond(response);
     } else if (responsesBytes + bytes > limits.responsesBytesMax()) {
-      world.mark(SimMarks.RESPONSE_OVER_BUDGET);
+      world.reached(SimPaths.RESPONSE_OVER_BUDGET);
       call.abort();
     } else {
       responsesBytes += bytes;
@@ -156,11 +156,11 @@ final class SimClientPort {
   private void expire(Call<?> call) {
     Outcome outcome = call.lifecycle.abort();
     if (outcome != null) {
-      world.mark(
+      world.reached(
           switch (outcome) {
-            case NOT_DONE -> SimMarks.EXPIRED_BEFORE_PROPOSAL;
-            case UNKNOWN -> SimMarks.EXPIRED_AFTER_PROPOSAL;
-            case DONE -> SimMarks.EXPIRED_AFTER_APPLIED;
+            case NOT_DONE -> SimPaths.EXPIRED_BEFORE_PROPOSAL;
+            case UNKNOWN -> SimPaths.EXPIRED_AFTER_PROPOSAL;
+            case DONE -> SimPaths.EXPIRED_AFTER_APPLIED;
           });
       call.ended.because(outcome, null);
     }
@@ -178,7 +178,7 @@ final class SimClientPort {
         busy++;
         later(random.exponential(limits.workNanos()), () -> end(work));
       } else {
-        world.mark(SimMarks.WORK_DROPPED);
+        world.reached(SimPaths.WORK_DROPPED);
         work.dropped.run();
       }
     }

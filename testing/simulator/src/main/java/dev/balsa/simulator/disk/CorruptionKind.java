@@ -1,17 +1,17 @@
 package dev.balsa.simulator.disk;
 
-import dev.balsa.simulator.marks.SimMarks;
+import dev.balsa.simulator.coverage.SimPaths;
 
 /** The kinds of corruption of synced data. */
 public enum CorruptionKind {
   /** Some bits are flipped. */
-  FLIPPED_BITS(SimMarks.FLIP_NOTICED),
+  FLIPPED_BITS(SimPaths.FLIP_NOTICED),
   /** A page reads as zeros. */
-  ZEROED_PAGE(SimMarks.ZEROS_NOTICED),
+  ZEROED_PAGE(SimPaths.ZEROS_NOTICED),
   /** An acknowledged write is lost, so the previous bytes remain. */
-  PHANTOM_WRITE(SimMarks.PHANTOM_NOTICED),
+  PHANTOM_WRITE(SimPaths.PHANTOM_NOTICED),
   /** A write goes to the wrong position and overwrites other data. */
-  MISDIRECTED_WRITE(SimMarks.MISDIRECTED_NOTICED);
+  MISDIRECTED_WRITE(SimPaths.MISDIRECTED_NOTICED);
 
   private final String noticed;
 
@@ -19,7 +19,7 @@ public enum CorruptionKind {
     this.noticed = noticed;
   }
 
-  /** Returns the mark that is recorded when a node detects this corruption. */
+  /** Returns the path that is recorded when a node detects this corruption. */
   public String noticed() {
     return noticed;
   }

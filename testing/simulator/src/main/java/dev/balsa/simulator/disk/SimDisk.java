@@ -2,7 +2,7 @@ package dev.balsa.simulator.disk;
 
 import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
-import dev.balsa.log.files.ListedFile;
+import dev.balsa.log.statefiles.ListedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;

@@ -6,11 +6,12 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.backup.BackupCopy;
 import dev.balsa.log.backup.ReadableLog;
-import dev.balsa.log.files.FileList;
-import dev.balsa.log.files.ListedFile;
-import dev.balsa.log.files.StateDirectory;
+import dev.balsa.log.statefiles.FileList;
+import dev.balsa.log.statefiles.ListedFile;
+import dev.balsa.log.statefiles.StateDirectory;
 import dev.balsa.node.driver.SnapshotContent;
 import dev.balsa.node.sessions.Sessions;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.disk.RecordedDisk;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimDisk;
@@ -18,7 +19,6 @@ import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
-import dev.balsa.simulator.marks.SimMarks;
 import java.io.IOException;
 import java.util.Objects;
 
@@ -82,7 +82,7 @@ final class LiveBackups {
       BackupCopy.copy(files, backup);
       check(new ReadableLog(backup), backup, index);
       if (files.hasReplayedDeletion(ListedFile::isStateFile)) {
-        world.mark(SimMarks.BACKUP_WHILE_TABLES_CHANGE);
+        world.reached(SimPaths.BACKUP_WHILE_TABLES_CHANGE);
       }
     } catch (IOException e) {
       if (!(e instanceof CorruptLogException corrupt
@@ -98,7 +98,7 @@ final class LiveBackups {
     Store store = new Store();
     Sessions sessions = new Sessions(store);
     store
-        .fileState()
+        .fileBackedState()
         .open(
             new StateDirectory(backup)
                 .open(Objects.requireNonNullElse(log.listedFiles(), FileList.EMPTY)));

@@ -4,13 +4,13 @@ import dev.balsa.core.MembershipTarget;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.RequestException;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.invariants.ObservedCluster;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
-import dev.balsa.simulator.marks.SimMarks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -72,7 +72,7 @@ public final class MemberChanges {
 
   private void ended(@Nullable MembershipView members, @Nullable Throwable failure) {
     if (members != null) {
-      world.mark(SimMarks.MEMBERS_CHANGED);
+      world.reached(SimPaths.MEMBERS_CHANGED);
       ObservedCluster cluster = world.checker().cluster();
       boolean known = cluster.committed().lastIndex() >= members.index();
       if (known && !cluster.configurationAt(members.index()).equals(members.configuration())) {
@@ -83,9 +83,9 @@ public final class MemberChanges {
                 + cluster.configurationAt(members.index()));
       }
     } else if (failure instanceof RequestException.NotDone) {
-      world.mark(SimMarks.MEMBERS_NOT_CHANGED);
+      world.reached(SimPaths.MEMBERS_NOT_CHANGED);
     } else if (failure instanceof RequestException.Unknown) {
-      world.mark(SimMarks.MEMBERS_UNKNOWN);
+      world.reached(SimPaths.MEMBERS_UNKNOWN);
     } else {
       throw new InvariantViolation(
           "requests fail only with documented errors",

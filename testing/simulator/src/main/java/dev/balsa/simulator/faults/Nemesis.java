@@ -5,13 +5,13 @@ import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.disk.CorruptionKind;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimDisk;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
-import dev.balsa.simulator.marks.SimMarks;
 import dev.balsa.simulator.plan.Fault;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,7 +109,7 @@ public final class Nemesis {
       case KILL_LEADER -> killed(leader == null ? machine : leader, own, false);
       case POWER -> killed(machine, own, true);
       case POWER_OF_ALL -> {
-        world.mark(SimMarks.POWER_CUT_OF_ALL);
+        world.reached(SimPaths.POWER_CUT_OF_ALL);
         for (SimMachine each : world.machines()) {
           killed(each, own, true);
         }
@@ -121,7 +121,7 @@ public final class Nemesis {
       case PAUSE -> machine.pause(until);
       case PAUSE_LEADER -> {
         if (leader != null) {
-          world.mark(SimMarks.LEADER_PAUSED);
+          world.reached(SimPaths.LEADER_PAUSED);
           leader.pause(until);
         }
       }
@@ -132,7 +132,7 @@ public final class Nemesis {
       case CLOG -> world.network().clog(machine.id(), until);
       case SLOW_DISK -> machine.slowDisk(until);
       case HUNG_DISK -> {
-        world.mark(SimMarks.DISK_HUNG);
+        world.reached(SimPaths.DISK_HUNG);
         machine.hangDisk(until);
       }
       case DISK_ERROR -> machine.disk().arm(own.pick(List.of(SimDisk.Fault.values())));
@@ -279,7 +279,7 @@ public final class Nemesis {
   }
 
   private void partition(SeededRandom own, long until) {
-    world.mark(SimMarks.PARTITIONED);
+    world.reached(SimPaths.PARTITIONED);
     long side = own.next();
     List<long[]> cut = new ArrayList<>();
     for (long from = 1; from <= world.size(); from++) {
@@ -304,7 +304,7 @@ public final class Nemesis {
       }
     }
     if (way != 2) {
-      world.mark(SimMarks.ONE_WAY);
+      world.reached(SimPaths.ONE_WAY);
     }
     cut(cut, until);
     if (own.below(SUCCESSION_ONE_IN) == 0) {
@@ -342,7 +342,7 @@ public final class Nemesis {
             succeed(returns, own, cut, looks - 1);
             return;
           }
-          world.mark(SimMarks.SUCCESSOR_DIES);
+          world.reached(SimPaths.SUCCESSOR_DIES);
           cut.forEach(way -> world.network().block(way[0], way[1], false));
           killed(successor, own, false);
         });
@@ -382,7 +382,7 @@ public final class Nemesis {
       }
     }
     if (oneWay && !cut.isEmpty()) {
-      world.mark(SimMarks.ONE_WAY);
+      world.reached(SimPaths.ONE_WAY);
     }
     cut(cut, until);
   }

@@ -7,10 +7,11 @@ import dev.balsa.kv.table.TableName;
 import dev.balsa.kv.table.TableSet;
 import dev.balsa.kv.table.TolerantScan;
 import dev.balsa.kv.table.TolerantScan.Gap;
-import dev.balsa.log.files.FileList;
-import dev.balsa.log.files.ListedFile;
-import dev.balsa.log.files.StateDirectory;
-import dev.balsa.log.files.StateFiles;
+import dev.balsa.log.statefiles.FileList;
+import dev.balsa.log.statefiles.ListedFile;
+import dev.balsa.log.statefiles.StateDirectory;
+import dev.balsa.log.statefiles.StateFiles;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.disk.FileCorruption;
 import dev.balsa.simulator.disk.Inode;
 import dev.balsa.simulator.disk.SeededRandom;
@@ -19,7 +20,6 @@ import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
-import dev.balsa.simulator.marks.SimMarks;
 import dev.balsa.simulator.store.TableClients;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ public final class TableCorruptions {
 
   /** Makes every read of a table fail on the given machines for a while. */
   void failReads(List<SimMachine> machines, long untilNanos) {
-    world.mark(SimMarks.TABLES_UNREADABLE);
+    world.reached(SimPaths.TABLES_UNREADABLE);
     for (SimMachine machine : machines) {
       machine.disk().failTableReads(true);
       world.at(untilNanos, () -> machine.disk().failTableReads(false));
@@ -79,7 +79,7 @@ public final class TableCorruptions {
             .filter(machine -> includesKeys && machine != keepsKeys)
             .forEach(machine -> damages.addAll(choose(machine, false, random)));
         if (damages.stream().filter(this::inflict).count() >= members.size() && isEverywhere) {
-          world.mark(SimMarks.TABLES_CORRUPT_EVERYWHERE);
+          world.reached(SimPaths.TABLES_CORRUPT_EVERYWHERE);
         }
         return;
       }
@@ -202,7 +202,7 @@ public final class TableCorruptions {
           (now != null && now != corruption.file)
               || !corruption.machine.stateFiles().durableList().contains(corruption.table);
       if (healed) {
-        world.mark(SimMarks.TABLE_CORRUPTION_HEALED);
+        world.reached(SimPaths.TABLE_CORRUPTION_HEALED);
       }
       return healed;
     });

@@ -2,11 +2,11 @@ package dev.balsa.simulator.faults;
 
 import dev.balsa.core.HardState;
 import dev.balsa.node.RequestException;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.World;
-import dev.balsa.simulator.marks.SimMarks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -60,14 +60,14 @@ public final class Transfers {
 
   private void ended(long to, @Nullable Long leader, @Nullable Throwable failure) {
     if (leader != null) {
-      world.mark(SimMarks.TRANSFERRED);
+      world.reached(SimPaths.TRANSFERRED);
       if (to != HardState.NONE && leader != to) {
         broken(
             "leadership is transferred to the target",
             "transferred to " + leader + " instead of " + to);
       }
     } else if (failure instanceof RequestException.NotDone) {
-      world.mark(SimMarks.NOT_TRANSFERRED);
+      world.reached(SimPaths.NOT_TRANSFERRED);
     } else if (!(failure instanceof RequestException.Unknown)) {
       broken("requests fail only with documented errors", "a transfer failed with " + failure);
     }

@@ -7,12 +7,12 @@ import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.node.Build;
 import dev.balsa.node.RequestException;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
-import dev.balsa.simulator.marks.SimMarks;
 import dev.balsa.simulator.plan.LevelPlan;
 import java.util.List;
 import java.util.Objects;
@@ -83,9 +83,9 @@ public final class Upgrades {
 
   private void restart(SimMachine machine, Build build, SeededRandom own) {
     if (build.equals(LevelPlan.NEW)) {
-      world.mark(SimMarks.BUILD_UPGRADED);
+      world.reached(SimPaths.BUILD_UPGRADED);
     } else if (!isRaised() && machine.build().equals(LevelPlan.NEW)) {
-      world.mark(SimMarks.BUILD_ROLLED_BACK);
+      world.reached(SimPaths.BUILD_ROLLED_BACK);
     }
     machine.install(build);
     nemesis.startLater(machine, own);
@@ -128,7 +128,7 @@ public final class Upgrades {
     if (result.isCompletedExceptionally()
         && result.exceptionNow() instanceof RequestException.NotDone notDone
         && notDone.reason() == RequestException.NotDone.Reason.OLDER_MEMBER) {
-      world.mark(SimMarks.ABOVE_LEVEL_REJECTED);
+      world.reached(SimPaths.ABOVE_LEVEL_REJECTED);
     }
   }
 
@@ -147,14 +147,14 @@ public final class Upgrades {
         throw new InvariantViolation("a reported level is committed", "upgrade returned " + level);
       }
       if (level > ClusterLevel.FIRST) {
-        world.mark(SimMarks.UPGRADE_DONE);
+        world.reached(SimPaths.UPGRADE_DONE);
       }
     } else if (cause instanceof RequestException.NotDone notDone) {
       if (notDone.reason() == RequestException.NotDone.Reason.REJECTED) {
-        world.mark(SimMarks.UPGRADE_REJECTED);
+        world.reached(SimPaths.UPGRADE_REJECTED);
       }
     } else if (cause instanceof RequestException.Unknown) {
-      world.mark(SimMarks.UPGRADE_UNKNOWN);
+      world.reached(SimPaths.UPGRADE_UNKNOWN);
     } else {
       throw new InvariantViolation(
           "requests fail only with documented errors", "an upgrade failed with " + failure);
@@ -164,7 +164,7 @@ public final class Upgrades {
   /** Called when fault injection stops. */
   void end() {
     if (isRaised()) {
-      world.mark(SimMarks.LEVEL_RAISED);
+      world.reached(SimPaths.LEVEL_RAISED);
     }
   }
 
@@ -204,7 +204,7 @@ public final class Upgrades {
    */
   public void raise(Supplier<List<SimMachine>> members, SeededRandom random) {
     if (!isRaised()) {
-      world.mark(SimMarks.LEVEL_RAISED_HEALED);
+      world.reached(SimPaths.LEVEL_RAISED_HEALED);
     }
     String property = "a healed cluster of new builds raises its level";
     for (int call = 1; ; call++) {

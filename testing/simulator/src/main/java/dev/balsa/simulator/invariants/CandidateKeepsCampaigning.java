@@ -22,7 +22,7 @@ final class CandidateKeepsCampaigning implements Property {
   }
 
   @Override
-  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
+  public void afterTurn(MemberObservation member, long nowNanos, List<Effect> effects) {
     boolean campaigned =
         member.roleBefore == RoleName.CANDIDATE || member.roleBefore == RoleName.PRE_CANDIDATE;
     boolean gaveUp =

@@ -93,7 +93,7 @@ final class CommitsAreAnnounced implements Property {
   }
 
   @Override
-  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
+  public void afterTurn(MemberObservation member, long nowNanos, List<Effect> effects) {
     Leadership leader = leaders.of(member);
     for (int i = 0; i < effects.size(); i++) {
       switch (effects.get(i)) {

@@ -60,7 +60,7 @@ final class CommitsOwnTerm implements Property {
 
   /** A leader may step down before it has announced its commits to any member. */
   @Override
-  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
+  public void afterTurn(MemberObservation member, long nowNanos, List<Effect> effects) {
     if (member.roleBefore == RoleName.LEADER
         && (member.role != RoleName.LEADER || member.term != member.termBefore)) {
       for (long index = member.log.lastIndex(); index > announced; index--) {

@@ -22,7 +22,7 @@ final class EntersHigherTerms implements Property {
   }
 
   @Override
-  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
+  public void afterTurn(MemberObservation member, long nowNanos, List<Effect> effects) {
     long heard = heardTerm;
     heardTerm = 0;
     if (member.term < heard) {

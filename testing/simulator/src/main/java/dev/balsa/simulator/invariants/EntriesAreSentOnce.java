@@ -60,7 +60,7 @@ final class EntriesAreSentOnce implements Property {
   }
 
   @Override
-  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
+  public void afterTurn(MemberObservation member, long nowNanos, List<Effect> effects) {
     Received received = followers.of(member);
     for (Entry last : received.lastEntriesOfTurn) {
       if (member.log.holds(last.index(), last.term())) {

@@ -1,15 +1,15 @@
 package dev.balsa.simulator.invariants;
 
 import dev.balsa.core.Effect;
-import dev.balsa.core.Mark;
 import dev.balsa.core.Message;
+import dev.balsa.core.RarePath;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * A server responds to each RequestVote and AppendEntries in the same turn (Figure 2, receivers).
  * It may omit the response only to a candidate that would disrupt an active leader (dissertation
- * §4.2.3), or while its vote is being persisted, and it must record a mark when it does.
+ * §4.2.3), or while its vote is being persisted, and it must report a rare path when it does.
  */
 final class EveryRequestGetsResponse implements Property {
   private final List<Message> requests = new ArrayList<>();
@@ -24,7 +24,7 @@ final class EveryRequestGetsResponse implements Property {
   }
 
   @Override
-  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
+  public void afterTurn(MemberObservation member, long nowNanos, List<Effect> effects) {
     for (int i = 0; i < requests.size(); i++) {
       Message request = requests.get(i);
       if (isDue(member, request) && !hasResponse(request, effects)) {
@@ -49,9 +49,9 @@ final class EveryRequestGetsResponse implements Property {
             case Effect.Send send -> respondsTo(request, send.message());
             case Effect.Persist write -> respondsTo(request, write.thenSend());
             case Effect.Noted note ->
-                note.mark() == Mark.VOTE_IGNORED
-                    || note.mark() == Mark.VOTE_REPEATED
-                    || note.mark() == Mark.PRE_VOTE_IGNORED;
+                note.path() == RarePath.VOTE_IGNORED
+                    || note.path() == RarePath.VOTE_REPEATED
+                    || note.path() == RarePath.PRE_VOTE_IGNORED;
             case Effect.EntriesLost lost -> true;
             default -> false;
           };

@@ -30,7 +30,7 @@ final class FollowerCommits implements Property {
   }
 
   @Override
-  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
+  public void afterTurn(MemberObservation member, long nowNanos, List<Effect> effects) {
     Asked now = asked.of(member);
     if (now.requests == 1) {
       List<Message.AppendEntriesResponse> responses = new ArrayList<>();

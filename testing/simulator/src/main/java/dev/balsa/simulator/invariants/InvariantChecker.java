@@ -209,7 +209,7 @@ public final class InvariantChecker {
    *
    * @param nowNanos the time on the member's clock
    */
-  public void turned(long id, long nowNanos, List<Event> events, List<Effect> effects) {
+  public void afterTurn(long id, long nowNanos, List<Event> events, List<Effect> effects) {
     MemberObservation member = cluster.member(id);
     member.roleBefore = member.role;
     member.termBefore = member.term;
@@ -237,7 +237,7 @@ public final class InvariantChecker {
     }
     happened(member, effects);
     for (Property property : turned) {
-      property.turned(member, nowNanos, effects);
+      property.afterTurn(member, nowNanos, effects);
     }
   }
 

@@ -12,7 +12,7 @@ import java.util.List;
  */
 final class LeaderBeginsWithNoOp implements Property {
   @Override
-  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
+  public void afterTurn(MemberObservation member, long nowNanos, List<Effect> effects) {
     boolean began =
         member.role == RoleName.LEADER
             && (member.roleBefore != RoleName.LEADER || member.termBefore != member.term);

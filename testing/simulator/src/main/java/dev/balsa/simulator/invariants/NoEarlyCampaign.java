@@ -47,7 +47,7 @@ final class NoEarlyCampaign implements Property {
   }
 
   @Override
-  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
+  public void afterTurn(MemberObservation member, long nowNanos, List<Effect> effects) {
     reachedTerm = 0;
     for (int i = 0; i < effects.size(); i++) {
       switch (effects.get(i)) {

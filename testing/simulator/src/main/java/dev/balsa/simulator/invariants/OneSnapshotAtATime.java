@@ -51,7 +51,7 @@ final class OneSnapshotAtATime implements Property {
   }
 
   @Override
-  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
+  public void afterTurn(MemberObservation member, long nowNanos, List<Effect> effects) {
     for (int i = 0; i < effects.size(); i++) {
       if (effects.get(i) instanceof Effect.SendSnapshot send) {
         check(member, send, leaders.of(member).of(send.to()));

@@ -31,7 +31,7 @@ interface Property {
   default void asking(MemberObservation member, Event request) {}
 
   /** Called at the end of a turn, after all other callbacks for that turn. */
-  default void turned(MemberObservation member, long nowNanos, List<Effect> effects) {}
+  default void afterTurn(MemberObservation member, long nowNanos, List<Effect> effects) {}
 
   /** Called after a turn with the member's active configuration. */
   default void knowing(MemberObservation member, Configuration inForce) {}

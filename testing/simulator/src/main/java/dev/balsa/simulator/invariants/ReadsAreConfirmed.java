@@ -60,7 +60,7 @@ final class ReadsAreConfirmed implements Property {
   }
 
   @Override
-  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
+  public void afterTurn(MemberObservation member, long nowNanos, List<Effect> effects) {
     Leadership leader = leaders.of(member);
     for (int i = 0; i < effects.size(); i++) {
       switch (effects.get(i)) {

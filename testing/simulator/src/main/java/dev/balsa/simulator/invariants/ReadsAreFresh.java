@@ -46,7 +46,7 @@ final class ReadsAreFresh implements Property {
   }
 
   @Override
-  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
+  public void afterTurn(MemberObservation member, long nowNanos, List<Effect> effects) {
     for (int i = 0; i < effects.size(); i++) {
       if (effects.get(i) instanceof Effect.ReadReady ready) {
         Long committed = committedWhenAsked.remove(ready.id());

@@ -21,7 +21,7 @@ final class RemovalNoticeIsValid implements Property {
   }
 
   @Override
-  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
+  public void afterTurn(MemberObservation member, long nowNanos, List<Effect> effects) {
     for (int i = 0; i < effects.size(); i++) {
       if (effects.get(i) instanceof Effect.Removed removed) {
         told.add(new Told(member, removed.index()));

@@ -37,7 +37,7 @@ final class StaysAboveAcknowledged implements Property {
   }
 
   @Override
-  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
+  public void afterTurn(MemberObservation member, long nowNanos, List<Effect> effects) {
     if (member.role != RoleName.LEADER) {
       return;
     }

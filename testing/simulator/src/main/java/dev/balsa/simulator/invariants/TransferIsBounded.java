@@ -1,7 +1,7 @@
 package dev.balsa.simulator.invariants;
 
 import dev.balsa.core.Effect;
-import dev.balsa.core.Mark;
+import dev.balsa.core.RarePath;
 import java.util.List;
 
 /**
@@ -27,12 +27,12 @@ final class TransferIsBounded implements Property {
   }
 
   @Override
-  public void turned(MemberObservation member, long nowNanos, List<Effect> effects) {
+  public void afterTurn(MemberObservation member, long nowNanos, List<Effect> effects) {
     Transfer transfer = transfers.of(member);
     boolean wasUnderWay = transfer.underWay;
     for (int i = 0; i < effects.size(); i++) {
       if (effects.get(i) instanceof Effect.Noted noted) {
-        noted(transfer, noted.mark(), nowNanos);
+        noted(transfer, noted.path(), nowNanos);
       }
     }
     if (transfer.underWay && nowNanos - transfer.begunNanos >= electionNanos) {
@@ -54,8 +54,8 @@ final class TransferIsBounded implements Property {
     }
   }
 
-  private static void noted(Transfer transfer, Mark mark, long nowNanos) {
-    switch (mark) {
+  private static void noted(Transfer transfer, RarePath path, long nowNanos) {
+    switch (path) {
       case TRANSFER_BEGUN -> {
         transfer.underWay = true;
         transfer.begunNanos = nowNanos;

@@ -3,7 +3,7 @@ package dev.balsa.simulator.machine;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.node.CommandClass;
-import dev.balsa.node.FileState;
+import dev.balsa.node.FileBackedState;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.StateMachine;
 import java.io.IOException;
@@ -65,8 +65,8 @@ final class CorruptedStateMachine implements StateMachine {
   }
 
   @Override
-  public @Nullable FileState fileState() {
-    return machine.fileState();
+  public @Nullable FileBackedState fileBackedState() {
+    return machine.fileBackedState();
   }
 
   @Override

@@ -2,8 +2,8 @@ package dev.balsa.simulator.machine;
 
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.disk.CorruptionKind;
-import dev.balsa.simulator.marks.SimMarks;
 
 /** Corrupts or loses the data directory of a machine, and recovers it (docs/server/repair.md). */
 public final class DataLoss {
@@ -67,12 +67,12 @@ public final class DataLoss {
 
   /** Simulates a power failure and wipes the data directory. */
   public void wipe() {
-    world.mark(SimMarks.WIPED);
+    world.reached(SimPaths.WIPED);
     machine.cutPower();
     world.trace(member(), "has its data directory wiped");
     hit();
     if (directory.wipe()) {
-      world.mark(SimMarks.WRONG_LIST);
+      world.reached(SimPaths.WRONG_LIST);
     }
   }
 
@@ -124,7 +124,7 @@ public final class DataLoss {
   void setAside() {
     long former = member();
     directory.setAside();
-    world.mark(SimMarks.SET_ASIDE);
+    world.reached(SimPaths.SET_ASIDE);
     world.trace(former, "sets its data aside; the new member ID is " + MemberId.text(member()));
   }
 }

@@ -91,7 +91,7 @@ public final class Digest {
       case Effect.ConfigurationChanged changed -> mix(changed);
       case Effect.Removed removed -> mix(removed.index());
       case Effect.EntriesLost lost -> mix(lost.matchIndex());
-      case Effect.Noted noted -> mix(noted.mark().text().hashCode());
+      case Effect.Noted noted -> mix(noted.path().text().hashCode());
     }
   }
 

@@ -3,13 +3,13 @@ package dev.balsa.simulator.machine;
 import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.UnsupportedFormatException;
-import dev.balsa.log.files.ListedFile;
+import dev.balsa.log.statefiles.ListedFile;
 import dev.balsa.node.DivergedException;
 import dev.balsa.node.EntriesLostException;
 import dev.balsa.node.RemovedException;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.disk.InjectedException;
 import dev.balsa.simulator.invariants.InvariantViolation;
-import dev.balsa.simulator.marks.SimMarks;
 
 /** Checks the cause of a node failure. */
 final class FailureCheck {
@@ -24,17 +24,17 @@ final class FailureCheck {
     Throwable root = rootOf(cause);
     SimMachine machine = process.machine();
     if (root instanceof InjectedException) {
-      world.mark(SimMarks.DISK_FAILED);
+      world.reached(SimPaths.DISK_FAILED);
     } else if (root instanceof RemovedException) {
       // The invariants verify the removal when the core reports it.
-      world.mark(SimMarks.MEMBER_REMOVED);
+      world.reached(SimPaths.MEMBER_REMOVED);
       machine.leave();
     } else if (root instanceof EntriesLostException && machine.loss().isLost()) {
-      world.mark(SimMarks.ENTRIES_LOST);
+      world.reached(SimPaths.ENTRIES_LOST);
       world.trace(machine.member(), "detects that it lost entries");
     } else if (root instanceof UnsupportedFormatException
         && !machine.build().supports(world.checker().cluster().level())) {
-      world.mark(SimMarks.OLD_BUILD_STOPPED);
+      world.reached(SimPaths.OLD_BUILD_STOPPED);
       world.trace(machine.member(), "stops: " + root.getMessage());
     } else if (root instanceof DivergedException differs) {
       world.corruption().stopped(process, differs);
@@ -45,7 +45,7 @@ final class FailureCheck {
       world.trace(machine.member(), "has no other member to repair " + corrupted.file());
     } else if ((root instanceof CorruptLogException || root instanceof CorruptSnapshotException)
         && machine.disk().corruption() != null) {
-      world.mark(SimMarks.CORRUPTION_FOUND_RUNNING);
+      world.reached(SimPaths.CORRUPTION_FOUND_RUNNING);
       world.checker().rejected(machine.member());
     } else {
       throw new InvariantViolation(

@@ -1,7 +1,7 @@
 package dev.balsa.simulator.machine;
 
 import dev.balsa.log.CorruptLogException;
-import dev.balsa.log.segments.Scrub;
+import dev.balsa.log.segments.LogScrub;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.simulator.disk.Inode;
 import dev.balsa.simulator.invariants.InvariantViolation;
@@ -80,7 +80,7 @@ final class ScrubCheck {
     long steps = 0;
     for (Inode file : machine.disk().files().values()) {
       bytes += file.durableBytes();
-      steps += 2 + file.durableBytes() / Scrub.BUFFER_BYTES;
+      steps += 2 + file.durableBytes() / LogScrub.BUFFER_BYTES;
     }
     Plan.Disk disk = plan.disk();
     long stepNanos = (long) (STEP_MAX * (disk.syncNanos() + disk.slow() * disk.slowNanos()));

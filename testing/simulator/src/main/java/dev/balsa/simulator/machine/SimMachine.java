@@ -8,13 +8,13 @@ import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.node.Build;
 import dev.balsa.node.PeerMessage;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.disk.CorruptionKind;
 import dev.balsa.simulator.disk.InjectedException;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimClock;
 import dev.balsa.simulator.disk.SimDisk;
 import dev.balsa.simulator.invariants.InvariantViolation;
-import dev.balsa.simulator.marks.SimMarks;
 import dev.balsa.simulator.plan.LevelPlan;
 import dev.balsa.simulator.plan.Plan;
 import java.io.IOException;
@@ -141,7 +141,7 @@ public final class SimMachine {
     }
     if (!build.supports(directory.level())) {
       // As in DataDirectory, this precedes any other access to the files.
-      world.mark(SimMarks.OLD_BUILD_NOT_STARTED);
+      world.reached(SimPaths.OLD_BUILD_NOT_STARTED);
       install(LevelPlan.NEW);
       startLater();
       return;
@@ -174,7 +174,7 @@ public final class SimMachine {
     try {
       OpenedLog opened = OpenedLog.of(disk, logSettings(), member());
       if (full) {
-        world.mark(SimMarks.STARTED_FULL);
+        world.reached(SimPaths.STARTED_FULL);
       }
       return opened;
     } catch (CorruptLogException corrupted) {
@@ -185,7 +185,7 @@ public final class SimMachine {
         throw new InvariantViolation(
             "a member starts on a full disk", "member " + member() + ": " + failed);
       }
-      world.mark(SimMarks.START_FAILED);
+      world.reached(SimPaths.START_FAILED);
       disk.exit();
       startLater();
       return null;
@@ -206,7 +206,7 @@ public final class SimMachine {
           "member " + member() + " failed to start: " + found.getMessage());
     }
     world.trace(member(), "fails to start: " + found.getMessage());
-    world.mark(corruption.noticed());
+    world.reached(corruption.noticed());
     scrubCheck.found(found);
     world.checker().rejected(member());
     disk().exit();
@@ -220,14 +220,14 @@ public final class SimMachine {
     Recovered recovered = opened.log().recovered();
     directory.opened(recovered);
     if (world.checker().cluster().member(member()).durable().lastIndex() < recovered.lastIndex()) {
-      world.mark(SimMarks.RECOVERED_MORE);
+      world.reached(SimPaths.RECOVERED_MORE);
     }
     if (!loss.isLost()
         && world.checker().cluster().member(member()).appliedIndex() > recovered.lastIndex()) {
-      world.mark(SimMarks.RECOVERED_LESS);
+      world.reached(SimPaths.RECOVERED_LESS);
     }
     if (disk().files().size() > 1) {
-      world.mark(SimMarks.RECOVERED_LONG);
+      world.reached(SimPaths.RECOVERED_LONG);
     }
     if (loss.isLost()) {
       world.checker().forgot(member(), recovered, opened.entries());
@@ -238,7 +238,7 @@ public final class SimMachine {
     Incarnation incarnation = new Incarnation(world, this, opened.log(), clock, random.next());
     process = incarnation;
     if (!build.supports(incarnation.raft().configuration().level())) {
-      world.mark(SimMarks.OLD_BUILD_DURING_RAISE);
+      world.reached(SimPaths.OLD_BUILD_DURING_RAISE);
     }
     world.network().began(id);
     world.starts(incarnation);
@@ -286,7 +286,7 @@ public final class SimMachine {
     if (disk().corruption() == null || rejects) {
       return;
     }
-    world.mark(SimMarks.CORRUPTION_UNREAD);
+    world.reached(SimPaths.CORRUPTION_UNREAD);
     disk().disarm();
     if (process != null) {
       process.readBack();
@@ -312,21 +312,21 @@ public final class SimMachine {
   /** Simulates a power failure. */
   public void cutPower() {
     markDeath();
-    world.mark(SimMarks.POWER_CUT);
+    world.reached(SimPaths.POWER_CUT);
     if (disk().cutPower()) {
-      world.mark(SimMarks.POWER_CUT_TORE);
+      world.reached(SimPaths.POWER_CUT_TORE);
     }
     ended();
   }
 
   private void markDeath() {
     if (starting) {
-      world.mark(SimMarks.KILLED_WHILE_STARTING);
+      world.reached(SimPaths.KILLED_WHILE_STARTING);
     } else if (disk().stepsInFlight() > 0) {
-      world.mark(SimMarks.KILLED_WHILE_WRITING);
+      world.reached(SimPaths.KILLED_WHILE_WRITING);
     }
     if (leads()) {
-      world.mark(SimMarks.LEADER_KILLED);
+      world.reached(SimPaths.LEADER_KILLED);
     }
   }
 
@@ -336,7 +336,7 @@ public final class SimMachine {
     if (stopped == null) {
       return;
     }
-    world.mark(SimMarks.STOPPED);
+    world.reached(SimPaths.STOPPED);
     stopped.close();
     disk().exit();
     ended();
@@ -455,7 +455,7 @@ public final class SimMachine {
   void applierRead(long reads) {
     long nanos = reads == 0 ? 0 : reads * pace.readNanos();
     if (nanos > 0) {
-      world.mark(SimMarks.SLOW_TABLE_READ);
+      world.reached(SimPaths.SLOW_TABLE_READ);
       // Healing cannot shorten a pause that has begun, so it must end within the liveness deadline.
       long nanosMax = READ_PAUSE_TIMEOUTS_MAX * world.plan().electionNanos();
       pauseApplier(world.nowNanos() + Math.min(nanos, nanosMax));

@@ -3,8 +3,8 @@ package dev.balsa.simulator.machine;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.Build;
 import dev.balsa.node.PeerMessage;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.disk.SeededRandom;
-import dev.balsa.simulator.marks.SimMarks;
 import dev.balsa.simulator.plan.Plan;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,7 +129,7 @@ public final class SimNetwork {
     if (link.queue == null) {
       transmit(link, message);
     } else if (!link.queue.offer(message)) {
-      world.mark(SimMarks.MESSAGE_LOST);
+      world.reached(SimPaths.MESSAGE_LOST);
     }
   }
 
@@ -140,18 +140,18 @@ public final class SimNetwork {
 
   private void transmit(Link link, PeerMessage message) {
     if (link.blocked || random.happens(behavior.lost())) {
-      world.mark(SimMarks.MESSAGE_LOST);
+      world.reached(SimPaths.MESSAGE_LOST);
       return;
     }
     carry(link, link.fromMember, link.toMember, message);
     if (message instanceof PeerMessage.Consensus && random.happens(behavior.doubled())) {
-      fault(link, SimMarks.MESSAGE_DOUBLED);
+      fault(link, SimPaths.MESSAGE_DOUBLED);
       carry(link, link.fromMember, link.toMember, message);
     }
   }
 
-  private void fault(Link link, String mark) {
-    world.mark(mark);
+  private void fault(Link link, String path) {
+    world.reached(path);
     world.checker().cluster().linkFault(link.fromMember, link.toMember);
   }
 
@@ -159,14 +159,14 @@ public final class SimNetwork {
     long now = world.nowNanos();
     long arrival = now + behavior.delayNanos() + random.below(behavior.delayNanos() + 1);
     if (random.happens(behavior.late())) {
-      world.mark(SimMarks.MESSAGE_LATE);
+      world.reached(SimPaths.MESSAGE_LATE);
       arrival += random.below(behavior.lateNanos() + 1);
     }
     arrival = Math.max(arrival, link.cloggedUntilNanos);
     if (behavior.ordered()) {
       arrival = Math.max(arrival, link.lastArrivalNanos);
     } else if (arrival < link.lastArrivalNanos) {
-      fault(link, SimMarks.MESSAGE_OVERTAKEN);
+      fault(link, SimPaths.MESSAGE_OVERTAKEN);
     }
     link.lastArrivalNanos = Math.max(link.lastArrivalNanos, arrival);
     long epoch = link.epoch;
@@ -184,7 +184,7 @@ public final class SimNetwork {
 
   private void arrive(Link link, long epoch, long from, long to, PeerMessage message) {
     if (link.blocked) {
-      world.mark(SimMarks.MESSAGE_LOST);
+      world.reached(SimPaths.MESSAGE_LOST);
       return;
     }
     SimMachine receiver = world.machine(link.to);
@@ -196,7 +196,7 @@ public final class SimNetwork {
       if (!(message instanceof PeerMessage.Consensus) || random.below(4) > 0) {
         return;
       }
-      fault(link, SimMarks.OLD_CONNECTION);
+      fault(link, SimPaths.OLD_CONNECTION);
     }
     Incarnation process = receiver.process();
     if (process != null && message instanceof PeerMessage.SnapshotChunk chunk) {
@@ -221,7 +221,7 @@ public final class SimNetwork {
     boolean isLast = chunk.position() + chunk.bytes().length() == chunk.sizes().totalBytes();
     if (isLast && sender != null && !sender.equals(receiver)) {
       boolean toOld = receiver.highestLevel() < sender.highestLevel();
-      world.mark(toOld ? SimMarks.SNAPSHOT_TO_OLD_BUILD : SimMarks.SNAPSHOT_TO_NEW_BUILD);
+      world.reached(toOld ? SimPaths.SNAPSHOT_TO_OLD_BUILD : SimPaths.SNAPSHOT_TO_NEW_BUILD);
     }
   }
 
@@ -272,7 +272,7 @@ public final class SimNetwork {
 
   /** Delays all messages from a member until the given time. */
   public void clog(long from, long untilNanos) {
-    world.mark(SimMarks.CLOGGED);
+    world.reached(SimPaths.CLOGGED);
     for (int to = 1; to < links.length; to++) {
       clog(from, to, untilNanos);
     }
@@ -333,7 +333,7 @@ public final class SimNetwork {
         link.connected = false;
         link.epoch++;
         link.discardQueue();
-        world.mark(SimMarks.CONNECTION_BROKEN);
+        world.reached(SimPaths.CONNECTION_BROKEN);
         world.machine(link.from).disconnected(link.toMember);
       }
     }

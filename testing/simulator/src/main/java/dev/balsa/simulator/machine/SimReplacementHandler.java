@@ -5,8 +5,8 @@ import dev.balsa.node.MembershipView;
 import dev.balsa.node.ReplicaReplacement;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.driver.RaftNode;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.invariants.InvariantViolation;
-import dev.balsa.simulator.marks.SimMarks;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -71,7 +71,7 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
 
   @Override
   public void tooEarly(long former) {
-    world.mark(SimMarks.JOIN_REQUESTED_EARLY);
+    world.reached(SimPaths.JOIN_REQUESTED_EARLY);
   }
 
   @Override
@@ -93,9 +93,9 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
   public void completed(long former, long successor, @Nullable Throwable failure) {
     joining.remove(successor);
     if (failure == null) {
-      world.mark(SimMarks.READMITTED);
+      world.reached(SimPaths.READMITTED);
     } else if (failure instanceof RequestException) {
-      world.mark(SimMarks.NOT_READMITTED);
+      world.reached(SimPaths.NOT_READMITTED);
     } else {
       world.guard(() -> {
         throw new InvariantViolation(

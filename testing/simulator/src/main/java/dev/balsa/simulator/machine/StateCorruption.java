@@ -4,8 +4,8 @@ import dev.balsa.core.Entry;
 import dev.balsa.node.DivergedException;
 import dev.balsa.node.Divergence;
 import dev.balsa.node.sessions.SessionCommand;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.invariants.InvariantViolation;
-import dev.balsa.simulator.marks.SimMarks;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -72,7 +72,7 @@ public final class StateCorruption {
     if (strikes) {
       due.remove(machine.id());
       corruptions.add(new Corruption(machine.id(), entry.index()));
-      world.mark(SimMarks.STATE_CORRUPTED);
+      world.reached(SimPaths.STATE_CORRUPTED);
       world.trace(machine.id(), "diverges at entry " + entry.index());
     }
     return strikes;
@@ -87,7 +87,7 @@ public final class StateCorruption {
   void said(Incarnation by, Divergence divergence) {
     said.add(new DivergenceReport(by, divergence));
     if (divergence.majorityHash() == null) {
-      world.mark(SimMarks.DIVERGENCE_UNDECIDED);
+      world.reached(SimPaths.DIVERGENCE_UNDECIDED);
     }
     if (corruptions.stream()
         .noneMatch(each ->
@@ -109,7 +109,7 @@ public final class StateCorruption {
 
   /** Called when a node stops because its state differs from that of a majority. */
   void stopped(Incarnation process, DivergedException found) {
-    world.mark(SimMarks.DIVERGENCE_FOUND);
+    world.reached(SimPaths.DIVERGENCE_FOUND);
     long corruptedIndex = process.corruptedIndex();
     if (corruptedIndex == 0 || !names(found.divergence(), corruptedIndex)) {
       throw new InvariantViolation(

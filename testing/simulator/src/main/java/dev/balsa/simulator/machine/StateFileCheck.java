@@ -4,21 +4,21 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.kv.Store;
 import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.Disk;
-import dev.balsa.log.files.CorruptFileException;
-import dev.balsa.log.files.FileList;
-import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.snapshots.SnapshotHeader;
 import dev.balsa.log.snapshots.SnapshotReader;
 import dev.balsa.log.snapshots.SnapshotScan;
 import dev.balsa.log.snapshots.Snapshots;
+import dev.balsa.log.statefiles.CorruptFileException;
+import dev.balsa.log.statefiles.FileList;
+import dev.balsa.log.statefiles.ListedFile;
 import dev.balsa.node.driver.SnapshotContent;
 import dev.balsa.node.sessions.Sessions;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.disk.DiskStep;
 import dev.balsa.simulator.disk.Inode;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimDisk;
 import dev.balsa.simulator.invariants.InvariantViolation;
-import dev.balsa.simulator.marks.SimMarks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -72,7 +72,7 @@ public final class StateFileCheck {
       return true;
     } catch (CorruptFileException corrupt) {
       checkJustified(corrupt);
-      world.mark(SimMarks.TABLE_READ_FAILED);
+      world.reached(SimPaths.TABLE_READ_FAILED);
       return false;
     }
   }
@@ -111,7 +111,7 @@ public final class StateFileCheck {
       }
     }
     List<String> names = files.stream().map(ListedFile::name).toList();
-    boolean cleaned = mark(name.equals(listName), names);
+    boolean cleaned = recordCoverage(name.equals(listName), names);
     comparisonDue |= random.below(cleaned ? CLEANING_COMPARED_ONE_IN : COMPARED_ONE_IN) == 0;
     compared = false;
     listName = name;
@@ -119,21 +119,21 @@ public final class StateFileCheck {
   }
 
   /** Counts what has produced a list, and returns whether it was cleaning. */
-  private boolean mark(boolean sameSnapshot, List<String> names) {
+  private boolean recordCoverage(boolean sameSnapshot, List<String> names) {
     List<String> added = names.stream().filter(name -> !listed.contains(name)).toList();
     List<String> removed = listed.stream().filter(name -> !names.contains(name)).toList();
     if (!added.isEmpty() && !world.addTables(added)) {
-      world.mark(SimMarks.TABLES_RECEIVED);
+      world.reached(SimPaths.TABLES_RECEIVED);
       if (hasChanges(listed.stream().filter(names::contains).toList())) {
-        world.mark(SimMarks.OWN_TABLES_KEPT);
+        world.reached(SimPaths.OWN_TABLES_KEPT);
       }
     } else if (!sameSnapshot) {
-      world.mark(SimMarks.SPILLED);
+      world.reached(SimPaths.SPILLED);
     } else if (hasChanges(removed)) {
-      world.mark(added.isEmpty() ? SimMarks.TABLES_DROPPED : SimMarks.TABLES_CLEANED);
+      world.reached(added.isEmpty() ? SimPaths.TABLES_DROPPED : SimPaths.TABLES_CLEANED);
       return true;
     } else if (!removed.isEmpty()) {
-      world.mark(SimMarks.TABLES_MERGED);
+      world.reached(SimPaths.TABLES_MERGED);
     }
     return false;
   }
@@ -145,7 +145,7 @@ public final class StateFileCheck {
   private void deleting(String name) {
     if (unlisted.remove(name)
         && machine.disk().freeBytes() < machine.logSettings().segmentBytes()) {
-      world.mark(SimMarks.TABLE_WITHOUT_SPACE);
+      world.reached(SimPaths.TABLE_WITHOUT_SPACE);
     }
     if (ListedFile.isStateFile(name) && !machine.disk().wasCorrupted(name)) {
       for (ListedFile file : durableList()) {
@@ -202,7 +202,7 @@ public final class StateFileCheck {
   /** Called when a process has ended. */
   void ended() {
     if (!unlisted.isEmpty()) {
-      world.mark(SimMarks.KILLED_WITH_NEW_TABLE);
+      world.reached(SimPaths.KILLED_WITH_NEW_TABLE);
     }
     unlisted.clear();
     compare();
@@ -256,7 +256,7 @@ public final class StateFileCheck {
         snapshots.sweep();
         try (SnapshotReader reader = snapshots.open(meta)) {
           Store store = new Store();
-          store.fileState().open(reader.files().files());
+          store.fileBackedState().open(reader.files().files());
           SnapshotContent.restore(reader.content(), new Sessions(store));
           if (store.appliedIndex() != world.model().at(meta.index()).appliedIndex()) {
             throw new InvariantViolation(WHOLE, meta + " has entry " + store.appliedIndex());

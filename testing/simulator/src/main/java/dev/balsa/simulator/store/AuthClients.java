@@ -10,11 +10,11 @@ import dev.balsa.kv.requests.Permission;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.World;
-import dev.balsa.simulator.marks.SimMarks;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -94,7 +94,7 @@ final class AuthClients {
           command.caller() instanceof Caller.Named
               || (command.caller() instanceof Caller.Bearer bearer
                   && tokens.contains(bearer.tokenHash()));
-      world.mark(done ? SimMarks.USER_PERMITTED : SimMarks.USER_DENIED);
+      world.reached(done ? SimPaths.USER_PERMITTED : SimPaths.USER_DENIED);
       if (done != (isUser && hasRole && writable.contains(put.key()))) {
         throw new InvariantViolation(
             "a write is authorized by the permissions at its entry",

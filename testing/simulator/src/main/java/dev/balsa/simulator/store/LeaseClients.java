@@ -12,13 +12,13 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.responses.LeaseGrantResponse;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimClock;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
-import dev.balsa.simulator.marks.SimMarks;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +96,7 @@ final class LeaseClients {
     }
     after.leases().all().forEach(lease -> checkRemainingTime(lease, after.logTimeMillis()));
     if (request instanceof TickRequest && after.revision() > before.revision() + 1) {
-      world.mark(SimMarks.LEASES_EXPIRED_TOGETHER);
+      world.reached(SimPaths.LEASES_EXPIRED_TOGETHER);
     }
     for (Lease lease : before.leases().all()) {
       if (after.leases().get(lease.id()) == null
@@ -129,7 +129,7 @@ final class LeaseClients {
   }
 
   private void expired(Lease lease) {
-    world.mark(SimMarks.KEY_LEASE_EXPIRED);
+    world.reached(SimPaths.KEY_LEASE_EXPIRED);
     if (livedNanos(lease) < lease.ttlSeconds() * SECOND) {
       throw new InvariantViolation(
           "no lease expires early",

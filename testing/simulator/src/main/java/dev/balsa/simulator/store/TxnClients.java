@@ -15,11 +15,11 @@ import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.World;
-import dev.balsa.simulator.marks.SimMarks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -134,7 +134,7 @@ final class TxnClients {
       return new ErrorResponse(KvError.FUTURE_REVISION);
     }
     if (request.revision() == view.compactRevision()) {
-      world.mark(SimMarks.READ_AT_COMPACTION);
+      world.reached(SimPaths.READ_AT_COMPACTION);
     }
     List<KeyValue> pairs = expected.pairs(request.keys(), request.revision());
     return new RangeResponse(view.revision(), pairs, false, pairs.size());

@@ -12,12 +12,12 @@ import dev.balsa.kv.watch.WatchRequest.Option;
 import dev.balsa.kv.watch.WatchResponse;
 import dev.balsa.kv.watch.WatchSink;
 import dev.balsa.kv.watch.WatchStream;
-import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.statefiles.CorruptFileException;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.World;
-import dev.balsa.simulator.marks.SimMarks;
 import dev.balsa.simulator.store.ExpectedRevisions.Event;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -108,7 +108,7 @@ final class WatchClient implements WatchSink {
     }
     StoreView view = process.store().view();
     if (next != 0) {
-      world.mark(next > view.revision() + 1 ? SimMarks.WATCH_AHEAD : SimMarks.WATCH_RESUMED);
+      world.reached(next > view.revision() + 1 ? SimPaths.WATCH_AHEAD : SimPaths.WATCH_RESUMED);
     }
     ViewQueue views = new ViewQueue();
     WatchHub hub =
@@ -171,7 +171,7 @@ final class WatchClient implements WatchSink {
       }
       case WatchResponse.Compacted compacted -> {
         require(next < compactRevision, "a watch resumes from any retained revision", compacted);
-        world.mark(SimMarks.WATCH_COMPACTED);
+        world.reached(SimPaths.WATCH_COMPACTED);
         next = compacted.compactRevision();
         disconnect();
       }

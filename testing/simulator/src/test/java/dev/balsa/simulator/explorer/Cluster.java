@@ -25,8 +25,8 @@ final class Cluster {
   private final List<Delivery> held;
   private Chain<Step> steps = new Chain<>();
 
-  /** The marks that were reached. Copies share this set. */
-  private Set<String> marks = new HashSet<>();
+  /** The paths that were reached. Copies share this set. */
+  private Set<String> paths = new HashSet<>();
 
   /** The servers whose disks are stalled, with bit i for server i. */
   private int stalled;
@@ -62,7 +62,7 @@ final class Cluster {
     this.queue = new ArrayDeque<>(other.queue);
     this.held = new ArrayList<>(other.held);
     this.steps = other.steps;
-    this.marks = other.marks;
+    this.paths = other.paths;
     this.stalled = other.stalled;
     this.isolated = other.isolated;
     this.losesAll = other.losesAll;
@@ -70,11 +70,11 @@ final class Cluster {
     this.deliveries = other.deliveries;
   }
 
-  /** Returns a copy that has no steps and no marks. */
+  /** Returns a copy that has no steps and no paths. */
   Cluster asStart() {
     Cluster copy = new Cluster(this);
     copy.steps = new Chain<>();
-    copy.marks = new HashSet<>();
+    copy.paths = new HashSet<>();
     return copy;
   }
 
@@ -125,7 +125,7 @@ final class Cluster {
   Cluster healed() {
     Cluster copy = new Cluster(this);
     copy.steps = steps.plus(new Step.Heal());
-    copy.marks = new HashSet<>();
+    copy.paths = new HashSet<>();
     copy.stalled = 0;
     copy.held.clear();
     for (ServerState server : servers) {
@@ -172,8 +172,8 @@ final class Cluster {
       steps = steps.plus(turn);
       servers.set((int) delivery.to() - 1, turn.next());
       safety.afterTurn(before, turn.next(), servers);
-      if (!turn.marks().isEmpty()) {
-        marks.addAll(turn.marks());
+      if (!turn.paths().isEmpty()) {
+        paths.addAll(turn.paths());
       }
       if (turn.next().pendingDiskRequests() == 0) {
         stalled &= ~(1 << delivery.to());
@@ -256,8 +256,8 @@ final class Cluster {
     return safety.commitIndex();
   }
 
-  Set<String> marks() {
-    return marks;
+  Set<String> paths() {
+    return paths;
   }
 
   Model model() {

@@ -93,9 +93,9 @@ final class Explorer {
     return cost;
   }
 
-  /** Returns the marks that the runs reached, not counting the start and the progress checks. */
-  Set<String> marks() {
-    return start.marks();
+  /** Returns the paths that the runs reached, not counting the start and the progress checks. */
+  Set<String> paths() {
+    return start.paths();
   }
 
   @Override

@@ -35,12 +35,12 @@ class ExplorerTest {
   void noRunViolatesAProperty(Model model) {
     int cost = Effort.choose(model.cost(), model.cost(), model.cost() + 1);
     Explorer explorer = explore(model, Integer.getInteger("balsa.cost", cost));
-    assertThat(model.goals()).isNotEmpty().isSubsetOf(explorer.marks());
+    assertThat(model.goals()).isNotEmpty().isSubsetOf(explorer.paths());
   }
 
   @Test
   void aSmallSearchElectsLeadersAndServesReads() {
-    assertThat(explore(Models.named("reads"), 1).marks())
+    assertThat(explore(Models.named("reads"), 1).paths())
         .contains(Server.READ_SERVED, "LEADER_DEPOSED");
   }
 

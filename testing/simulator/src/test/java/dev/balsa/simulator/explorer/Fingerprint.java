@@ -43,7 +43,7 @@ final class Fingerprint {
               "core.RaftLog.sliced",
               "core.ProgressTracker.values",
               "simulator.explorer.Server.outputs",
-              "simulator.explorer.Server.marks",
+              "simulator.explorer.Server.paths",
               // Values that affect only what observers see.
               "core.ProgressTracker.responding",
               "core.Progress.advancedNanos",

@@ -2,9 +2,9 @@ package dev.balsa.simulator.explorer;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
-import dev.balsa.core.Mark;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.core.Raft;
+import dev.balsa.core.RarePath;
 import dev.balsa.core.Recovered;
 import dev.balsa.core.Settings;
 import java.util.ArrayList;
@@ -88,8 +88,8 @@ final class Model {
   }
 
   /** Names code paths that the search must reach, so that the model cannot pass vacuously. */
-  Model reaching(Mark... marks) {
-    Arrays.stream(marks).map(Mark::name).forEach(goals::add);
+  Model reaching(RarePath... paths) {
+    Arrays.stream(paths).map(RarePath::name).forEach(goals::add);
     return this;
   }
 
@@ -114,7 +114,7 @@ final class Model {
     return configuration.isMember(id) ? configuration : Configuration.NONE;
   }
 
-  /** Returns the marks that the search must reach. */
+  /** Returns the paths that the search must reach. */
   List<String> goals() {
     List<String> all = new ArrayList<>(goals);
     if (kinds.contains(Disturbance.Kind.READ)) {

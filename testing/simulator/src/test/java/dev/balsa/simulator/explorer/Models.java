@@ -18,7 +18,7 @@ import static dev.balsa.simulator.explorer.Disturbance.Kind.STALL;
 import static dev.balsa.simulator.explorer.Disturbance.Kind.TIMEOUT;
 import static dev.balsa.simulator.explorer.Disturbance.Kind.TRANSFER;
 
-import dev.balsa.core.Mark;
+import dev.balsa.core.RarePath;
 import java.util.List;
 
 /**
@@ -83,69 +83,78 @@ final class Models {
       List.of(
           new Model("election", 3)
               .allowing(TIMEOUT, RESTART, HOLD, REPEAT, STALL)
-              .reaching(Mark.VOTE_REJECTED_TAKEN, Mark.VOTE_REPEATED, Mark.ELECTION_WITHOUT_WINNER)
+              .reaching(
+                  RarePath.VOTE_REJECTED_TAKEN,
+                  RarePath.VOTE_REPEATED,
+                  RarePath.ELECTION_WITHOUT_WINNER)
               .upTo(3),
           new Model("two-candidates", 3)
               .startingWith(TWO_CANDIDATES)
               .allowing(RESTART, HOLD, REPEAT, STALL)
-              .reaching(Mark.VOTE_REJECTED_TAKEN, Mark.CANDIDATE_STEPPED_DOWN)
+              .reaching(RarePath.VOTE_REJECTED_TAKEN, RarePath.CANDIDATE_STEPPED_DOWN)
               .upTo(5),
           new Model("five-voters", 5)
               .startingWith(ALL_REQUESTS_HELD)
               .allowing(REPEAT, RESTART)
-              .reaching(Mark.VOTE_REJECTED_LOG)
+              .reaching(RarePath.VOTE_REJECTED_LOG)
               .upTo(3),
           new Model("replication", 3)
               .startingWith(ONE_LEADER)
               .allowing(PROPOSE, HEARTBEAT, TIMEOUT, RESTART, HOLD, REPEAT, LOSE, STALL)
               .reaching(
-                  Mark.APPEND_GAP, Mark.TAIL_TRUNCATED, Mark.FOLLOWER_WINDOW_FULL, Mark.COLD_READ)
+                  RarePath.APPEND_GAP,
+                  RarePath.TAIL_TRUNCATED,
+                  RarePath.FOLLOWER_WINDOW_FULL,
+                  RarePath.COLD_READ)
               .upTo(3),
           new Model("figure-8", 3)
               .startingWith(TWO_LEADERS + "timeout 1 isolating [2]")
               .allowing(TIMEOUT, HEARTBEAT, LOSE)
-              .reaching(Mark.COMMIT_OF_OLD_TERM_HELD, Mark.TAIL_TRUNCATED)
+              .reaching(RarePath.COMMIT_OF_OLD_TERM_HELD, RarePath.TAIL_TRUNCATED)
               .upTo(4),
           new Model("slow-disks", 3)
               .startingWith(TWO_LEADERS)
               .allowing(PROPOSE, HEARTBEAT, TIMEOUT, RESTART, STALL)
               .reaching(
-                  Mark.TAIL_TRUNCATED_IN_FLIGHT,
-                  Mark.CAMPAIGN_POSTPONED,
-                  Mark.RESPONDED_BEFORE_DISK)
+                  RarePath.TAIL_TRUNCATED_IN_FLIGHT,
+                  RarePath.CAMPAIGN_POSTPONED,
+                  RarePath.RESPONDED_BEFORE_DISK)
               .upTo(3),
           new Model("leader-disk", 3)
               .withTarget(2, 3)
               .startingWith(ONE_LEADER + "propose 1\nstall disk 1\npropose 1")
               .allowing(PROPOSE, READ, CHANGE, SNAPSHOT, TIMEOUT, RESTART)
-              .reaching(Mark.LEADER_WAITS_FOR_DISK, Mark.SNAPSHOT_INSTALLED, Mark.LEADER_DEPOSED)
+              .reaching(
+                  RarePath.LEADER_WAITS_FOR_DISK,
+                  RarePath.SNAPSHOT_INSTALLED,
+                  RarePath.LEADER_DEPOSED)
               .upTo(3),
           new Model("old-term", 3)
               .withLearner()
               .startingWith(LEARNER_IN_OLD_TERM)
               .allowing(TIMEOUT, HEARTBEAT, RESTART, STALL)
-              .reaching(Mark.TAIL_TRUNCATED, Mark.APPEND_FROM_OLD_TERM)
+              .reaching(RarePath.TAIL_TRUNCATED, RarePath.APPEND_FROM_OLD_TERM)
               .upTo(3),
           new Model("unwritten-term", 3)
               .withLearner()
               .startingWith(LEARNER_IN_OLD_TERM + "timeout 1 isolating [2]\nstall disk 4")
               .allowing(HEARTBEAT, SNAPSHOT, RESTART)
-              .reaching(Mark.TAIL_TRUNCATED, Mark.LOG_DISCARDED)
+              .reaching(RarePath.TAIL_TRUNCATED, RarePath.LOG_DISCARDED)
               .upTo(4),
           new Model("batches", 3)
               .startingWith(TWO_LEADERS)
               .allowing(PROPOSE, READ, HEARTBEAT, TIMEOUT, BATCH)
-              .reaching(Mark.TAIL_TRUNCATED, Mark.READS_LOST)
+              .reaching(RarePath.TAIL_TRUNCATED, RarePath.READS_LOST)
               .upTo(3),
           new Model("reads", 3)
               .startingWith(ONE_LEADER)
               .allowing(READ, PROPOSE, TIMEOUT, HOLD, LOSE)
-              .reaching(Mark.READS_HELD, Mark.READS_LOST)
+              .reaching(RarePath.READS_HELD, RarePath.READS_LOST)
               .upTo(3),
           new Model("snapshots", 3)
               .startingWith(ONE_LEADER + "propose 1 isolating [3]\nsnapshot 1")
               .allowing(HEARTBEAT, PROPOSE, SNAPSHOT, TIMEOUT, RESTART, HOLD, REPEAT, STALL)
-              .reaching(Mark.SNAPSHOT_INSTALLED, Mark.SNAPSHOT_LATE, Mark.SNAPSHOT_LOST)
+              .reaching(RarePath.SNAPSHOT_INSTALLED, RarePath.SNAPSHOT_LATE, RarePath.SNAPSHOT_LOST)
               .upTo(3),
           new Model("membership", 3)
               .withTarget(1, 2, 3, 4)
@@ -153,76 +162,86 @@ final class Models {
               .withTarget(1, 4)
               .startingWith(ONE_LEADER)
               .allowing(CHANGE, TIMEOUT, SNAPSHOT, RESTART, LOSE)
-              .reaching(Mark.CHANGE_TAKEN_OVER, Mark.CONFIGURATION_TRUNCATED, Mark.LEADER_LEFT)
+              .reaching(
+                  RarePath.CHANGE_TAKEN_OVER,
+                  RarePath.CONFIGURATION_TRUNCATED,
+                  RarePath.LEADER_LEFT)
               .upTo(3),
           new Model("joint", 3)
               .withTarget(3, 4, 5)
               .startingWith(ONE_LEADER + "change 1 to [3, 4, 5]\nlose AppendEntries 1->2 #2")
               .allowing(TIMEOUT, HEARTBEAT, LOSE)
-              .reaching(Mark.CHANGE_TAKEN_OVER, Mark.CONFIGURATION_TRUNCATED, Mark.LEADER_LEFT)
+              .reaching(
+                  RarePath.CHANGE_TAKEN_OVER,
+                  RarePath.CONFIGURATION_TRUNCATED,
+                  RarePath.LEADER_LEFT)
               .upTo(2),
           // The remaining voter and the two that leave can form disjoint majorities.
           new Model("shrink", 3)
               .withTarget(1)
               .startingWith(ONE_LEADER)
               .allowing(CHANGE, TIMEOUT, LOSE)
-              .reaching(Mark.CHANGE_TAKEN_OVER, Mark.CONFIGURATION_TRUNCATED)
+              .reaching(RarePath.CHANGE_TAKEN_OVER, RarePath.CONFIGURATION_TRUNCATED)
               .upTo(3),
           new Model("transfer", 3)
               .withLowPriority()
               .startingWith(ONE_LEADER + "heartbeat 1\n".repeat(23))
               .allowing(HEARTBEAT, TRANSFER, PROPOSE, TIMEOUT, HOLD)
-              .reaching(Mark.PREFERRED, Mark.TRANSFER_DONE, Mark.TRANSFER_TIMED_OUT)
+              .reaching(RarePath.PREFERRED, RarePath.TRANSFER_DONE, RarePath.TRANSFER_TIMED_OUT)
               .upTo(3),
           new Model("disconnects", 3)
               .startingWith(ONE_LEADER)
               .allowing(READ, HEARTBEAT, TIMEOUT, TRANSFER, RESTART, DISCONNECT, HOLD)
-              .reaching(Mark.TRANSFER_DONE, Mark.READS_LOST)
+              .reaching(RarePath.TRANSFER_DONE, RarePath.READS_LOST)
               .upTo(3),
           new Model("sole-voter", 2)
               .withTarget(1)
               .withTarget(2)
               .startingWith(ONE_LEADER)
               .allowing(CHANGE, READ, TIMEOUT, RESTART, LOSE)
-              .reaching(Mark.LEADER_LEFT, Mark.CAMPAIGN_WITHOUT_VOTE)
+              .reaching(RarePath.LEADER_LEFT, RarePath.CAMPAIGN_WITHOUT_VOTE)
               .upTo(5),
           new Model("full-disks", 3)
               .startingWith(ONE_LEADER)
               .allowing(FILL, PROPOSE, HEARTBEAT, TIMEOUT, LOSE)
-              .reaching(Mark.ENTRIES_DO_NOT_FIT, Mark.LEADER_DISK_FULL, Mark.PROPOSAL_WITHOUT_SPACE)
+              .reaching(
+                  RarePath.ENTRIES_DO_NOT_FIT,
+                  RarePath.LEADER_DISK_FULL,
+                  RarePath.PROPOSAL_WITHOUT_SPACE)
               .upTo(3),
           new Model("first-read", 3)
               .startingWith(ONE_LEADER + "propose 1")
               .allowing(READ, TIMEOUT, LOSE)
-              .reaching(Mark.READS_HELD, Mark.LEADER_INHERITED_TAIL)
+              .reaching(RarePath.READS_HELD, RarePath.LEADER_INHERITED_TAIL)
               .upTo(3),
           new Model("forwarded-reads", 3)
               .withLearner()
               .startingWith(ONE_LEADER + "propose 1")
               .allowing(FORWARD_READ, TIMEOUT, LOSE)
-              .reaching(Mark.READ_CONFIRMED_BY_FORWARDER, Mark.READS_HELD, Mark.READS_LOST)
+              .reaching(
+                  RarePath.READ_CONFIRMED_BY_FORWARDER, RarePath.READS_HELD, RarePath.READS_LOST)
               .upTo(3),
           new Model("forwarded-writes", 3)
               .startingWith(ONE_LEADER)
               .allowing(FORWARD_WRITE, FORWARD_READ, READ, TIMEOUT, RESTART, HOLD, STALL)
-              .reaching(Mark.FOLLOWER_COMMITTED_FIRST, Mark.READ_CONFIRMED_BY_FORWARDER)
+              .reaching(RarePath.FOLLOWER_COMMITTED_FIRST, RarePath.READ_CONFIRMED_BY_FORWARDER)
               .upTo(3),
           new Model("unknown-commit", 3)
               .startingWith(UNKNOWN_COMMIT)
               .allowing(READ, FORWARD_READ, HEARTBEAT, TIMEOUT, RESTART, STALL)
-              .reaching(Mark.READ_CONFIRMED_BY_FORWARDER, Mark.LEADER_DEPOSED)
+              .reaching(RarePath.READ_CONFIRMED_BY_FORWARDER, RarePath.LEADER_DEPOSED)
               .upTo(3),
           new Model("forwarded-figure-8", 3)
               .startingWith(TWO_LEADERS + "timeout 1 isolating [2]")
               .allowing(FORWARD_WRITE, TIMEOUT, LOSE)
-              .reaching(Mark.FOLLOWER_COMMITTED_FIRST, Mark.COMMIT_OF_OLD_TERM_HELD)
+              .reaching(RarePath.FOLLOWER_COMMITTED_FIRST, RarePath.COMMIT_OF_OLD_TERM_HELD)
               .upTo(3),
           new Model("forwarded-changes", 3)
               .withLearner()
               .withTarget(1, 2, 3, 4)
               .startingWith(ONE_LEADER)
               .allowing(FORWARD_WRITE, CHANGE, LOSE)
-              .reaching(Mark.FOLLOWER_COMMITTED_FIRST)
+              .reaching(RarePath.FOLLOWER_COMMITTED_FIRST)
               .upTo(2));
 
   private Models() {}

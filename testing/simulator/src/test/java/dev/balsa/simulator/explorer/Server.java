@@ -6,9 +6,9 @@ import dev.balsa.core.Configuration;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Event;
 import dev.balsa.core.HardState;
-import dev.balsa.core.Mark;
 import dev.balsa.core.Message;
 import dev.balsa.core.Raft;
+import dev.balsa.core.RarePath;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.SnapshotMeta;
 import java.util.ArrayDeque;
@@ -23,15 +23,15 @@ import org.jspecify.annotations.Nullable;
  * This class also checks everything that can be judged on one server.
  */
 final class Server {
-  /** The name under which a served read appears among the marks. */
+  /** The name under which a served read appears among the paths. */
   static final String READ_SERVED = "READ_SERVED";
 
-  /** The marks of a candidate whose election timer has expired. */
+  /** The paths of a candidate whose election timer has expired. */
   private static final List<String> CANDIDATE_TIMED_OUT =
       List.of(
-          Mark.PRE_VOTE_WITHOUT_MAJORITY.name(),
-          Mark.ELECTION_WITHOUT_WINNER.name(),
-          Mark.CAMPAIGN_POSTPONED.name());
+          RarePath.PRE_VOTE_WITHOUT_MAJORITY.name(),
+          RarePath.ELECTION_WITHOUT_WINNER.name(),
+          RarePath.CAMPAIGN_POSTPONED.name());
 
   /** Ends the timeout of a sole voter, which never steps down. */
   private static final int TIMEOUT_TURNS_MAX = 8;
@@ -59,7 +59,7 @@ final class Server {
 
   // The results of the last input.
   private final List<Output> outputs = new ArrayList<>();
-  private final List<String> marks = new ArrayList<>();
+  private final List<String> paths = new ArrayList<>();
 
   Server(Model model, long id) {
     this.model = model;
@@ -69,7 +69,7 @@ final class Server {
 
   void accept(Input input) {
     outputs.clear();
-    marks.clear();
+    paths.clear();
     if (!removed) {
       if (prepare(input)) {
         turn();
@@ -156,7 +156,7 @@ final class Server {
       boolean wasFollower = core.role() == RoleName.FOLLOWER;
       nowNanos = Math.max(nowNanos, core.deadlineNanos());
       turn();
-      if (wasFollower || marks.stream().anyMatch(CANDIDATE_TIMED_OUT::contains)) {
+      if (wasFollower || paths.stream().anyMatch(CANDIDATE_TIMED_OUT::contains)) {
         return;
       }
     }
@@ -221,11 +221,11 @@ final class Server {
       case Effect.ReadReady read -> {
         // The ID of a read is the number of entries that were committed when it began.
         check(read.readIndex() >= read.id(), "a read misses a committed entry");
-        marks.add(READ_SERVED);
+        paths.add(READ_SERVED);
       }
       case Effect.EntriesLost _ -> throw new Violation("an intact disk is reported as lossy");
       case Effect.Removed _ -> removed = true;
-      case Effect.Noted noted -> marks.add(noted.mark().name());
+      case Effect.Noted noted -> paths.add(noted.path().name());
       case Effect.ToClient _, Effect.ToObserver _ -> {}
     }
   }
@@ -325,8 +325,8 @@ final class Server {
     return outputs;
   }
 
-  /** Returns the names of the {@link Mark}s that the last input reached. */
-  List<String> marks() {
-    return marks;
+  /** Returns the names of the {@link RarePath}s that the last input reached. */
+  List<String> paths() {
+    return paths;
   }
 }

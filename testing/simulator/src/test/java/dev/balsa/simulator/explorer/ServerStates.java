@@ -74,7 +74,7 @@ final class ServerStates {
       Delivery caused = Delivery.of(output.from(), output.to(), output.input());
       outputs.add(deliveries.computeIfAbsent(caused.fingerprint(), _ -> caused));
     }
-    return new Step.Turn(delivery, next, List.copyOf(outputs), List.copyOf(server.marks()));
+    return new Step.Turn(delivery, next, List.copyOf(outputs), List.copyOf(server.paths()));
   }
 
   private Server serverIn(ServerState state) {

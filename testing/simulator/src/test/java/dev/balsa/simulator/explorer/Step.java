@@ -7,9 +7,9 @@ sealed interface Step permits Disturbance, Step.Turn, Step.Heal {
   /**
    * One input to a server, and its results.
    *
-   * @param marks see {@link Server#marks}
+   * @param paths see {@link Server#paths}
    */
-  record Turn(Delivery delivery, ServerState next, List<Delivery> outputs, List<String> marks)
+  record Turn(Delivery delivery, ServerState next, List<Delivery> outputs, List<String> paths)
       implements Step {
     @Override
     public String toString() {

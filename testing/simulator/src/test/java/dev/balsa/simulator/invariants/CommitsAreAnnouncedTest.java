@@ -36,7 +36,7 @@ class CommitsAreAnnouncedTest {
   }
 
   private void turn(long nowNanos, Effect... effects) {
-    rule.turned(leader, nowNanos, List.of(effects));
+    rule.afterTurn(leader, nowNanos, List.of(effects));
   }
 
   /** Sends, acknowledges and commits entry 1. */

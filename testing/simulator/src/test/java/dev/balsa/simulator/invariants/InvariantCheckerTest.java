@@ -40,7 +40,7 @@ class InvariantCheckerTest {
   }
 
   private void hands(long id, Effect.Persist write) {
-    checker.turned(id, 0, List.of(), List.of(write));
+    checker.afterTurn(id, 0, List.of(), List.of(write));
   }
 
   private void stores(long id, Effect.Persist write) {
@@ -49,11 +49,11 @@ class InvariantCheckerTest {
   }
 
   private void leads(long id, long term) {
-    checker.turned(id, 0, List.of(), List.of(new Effect.RoleChanged(RoleName.LEADER, term)));
+    checker.afterTurn(id, 0, List.of(), List.of(new Effect.RoleChanged(RoleName.LEADER, term)));
   }
 
   private void commits(long id, long index) {
-    checker.turned(id, 0, List.of(), List.of(new Effect.Commit(index)));
+    checker.afterTurn(id, 0, List.of(), List.of(new Effect.Commit(index)));
   }
 
   private void allStore(Effect.Persist write) {
@@ -336,7 +336,7 @@ class InvariantCheckerTest {
     checker.ended(2);
     checker.corrupted(2);
     checker.forgot(2, Recovered.NOTHING, List.of());
-    checker.turned(2, 0, List.of(), List.of(new Effect.RoleChanged(RoleName.FOLLOWER, 0)));
+    checker.afterTurn(2, 0, List.of(), List.of(new Effect.RoleChanged(RoleName.FOLLOWER, 0)));
     breaks(property, () -> checker.sent(acknowledges(2, 1, 1)));
     breaks(property, () -> checker.sent(new Message.RequestVote(2, 1, 1, 0, 0)));
   }

@@ -45,7 +45,7 @@ class MembershipRulesTest {
   }
 
   private void turn(long id, Effect... effects) {
-    checker.turned(id, 0, List.of(), List.of(effects));
+    checker.afterTurn(id, 0, List.of(), List.of(effects));
   }
 
   private static Effect becomes(RoleName role, long term) {
@@ -319,7 +319,7 @@ class MembershipRulesTest {
     checker.sent(new Message.PreVoteResponse(2, 3, 1, 0, true, 0, 0));
     removeThird();
     turn(3, becomes(RoleName.CANDIDATE, 1));
-    checker.turned(
+    checker.afterTurn(
         3,
         0,
         List.of(new Event.Received(new Message.TimeoutNow(1, 3, 1))),

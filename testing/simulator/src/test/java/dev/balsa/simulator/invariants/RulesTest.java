@@ -11,8 +11,8 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.Event;
 import dev.balsa.core.HardState;
-import dev.balsa.core.Mark;
 import dev.balsa.core.Message;
+import dev.balsa.core.RarePath;
 import dev.balsa.core.Recovered;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.SnapshotMeta;
@@ -46,11 +46,11 @@ class RulesTest {
   }
 
   private void turn(long id, Effect... effects) {
-    checker.turned(id, 0, List.of(), List.of(effects));
+    checker.afterTurn(id, 0, List.of(), List.of(effects));
   }
 
   private void hears(long id, Message message, Effect... effects) {
-    checker.turned(id, 0, List.of(new Event.Received(message)), List.of(effects));
+    checker.afterTurn(id, 0, List.of(new Event.Received(message)), List.of(effects));
   }
 
   private static Effect becomes(RoleName role, long term) {
@@ -117,7 +117,7 @@ class RulesTest {
 
   @Test
   void detectsIgnoredHigherTerm() {
-    hears(1, new Message.PreVote(2, 1, 7, 0, 0), new Effect.Noted(Mark.PRE_VOTE_IGNORED));
+    hears(1, new Message.PreVote(2, 1, 7, 0, 0), new Effect.Noted(RarePath.PRE_VOTE_IGNORED));
     Message response = new Message.PreVoteResponse(2, 1, 1, 0, false);
     turn(2, becomes(RoleName.CANDIDATE, 1));
     hears(1, response, becomes(RoleName.FOLLOWER, 1));
@@ -230,7 +230,7 @@ class RulesTest {
     String property = "a server responds to every request";
     Message.RequestVote asks = new Message.RequestVote(2, 1, 0, 0, 0);
     hears(1, asks, send(new Message.RequestVoteResponse(1, 2, 0, false)));
-    hears(1, asks, new Effect.Noted(Mark.VOTE_IGNORED));
+    hears(1, asks, new Effect.Noted(RarePath.VOTE_IGNORED));
     breaks(property, () -> hears(1, asks));
     breaks(property, () -> hears(1, asks, send(new Message.RequestVoteResponse(1, 3, 0, false))));
     breaks(property, () -> hears(1, new Message.PreVote(2, 1, 7, 0, 0)));
@@ -244,7 +244,7 @@ class RulesTest {
     Message response = new Message.AppendEntriesResponse(1, 2, 1, 1, true, 0, 0, 0, 0);
     hears(1, leads, becomes(RoleName.FOLLOWER, 1), send(response));
     Effect campaigns = becomes(RoleName.PRE_CANDIDATE, 1);
-    checker.turned(1, 2_000, List.of(), List.of(campaigns));
+    checker.afterTurn(1, 2_000, List.of(), List.of(campaigns));
     breaks(
         "a candidate steps down only for a leader or to vote",
         () -> turn(1, becomes(RoleName.FOLLOWER, 1)));
@@ -256,12 +256,13 @@ class RulesTest {
     Effect response = send(new Message.AppendEntriesResponse(2, 1, 1, 1, false, 5, 0, 0, 0));
     Effect follows = becomes(RoleName.FOLLOWER, 1);
     Effect campaigns = becomes(RoleName.PRE_CANDIDATE, 1);
-    checker.turned(2, 5_000, List.of(new Event.Received(append(5, 0))), List.of(follows, response));
+    checker.afterTurn(
+        2, 5_000, List.of(new Event.Received(append(5, 0))), List.of(follows, response));
     breaks(
         "no server campaigns against an active leader",
-        () -> checker.turned(2, 5_999, List.of(), List.of(campaigns)));
+        () -> checker.afterTurn(2, 5_999, List.of(), List.of(campaigns)));
     checker.started(2, HardState.INITIAL, List.of());
-    assertThatCode(() -> checker.turned(2, 5_999, List.of(), List.of(campaigns)))
+    assertThatCode(() -> checker.afterTurn(2, 5_999, List.of(), List.of(campaigns)))
         .doesNotThrowAnyException();
   }
 
@@ -270,10 +271,10 @@ class RulesTest {
     elect(1, noOp(1, 1));
     checker.persisted(1, new Effect.Persist(2, null, List.of(noOp(1, 1)), List.of()));
     store(2, noOp(1, 1));
-    checker.turned(1, 0, List.of(new Event.Read(7)), List.of(send(heartbeat(1))));
-    checker.turned(1, 0, List.of(echo(1, 1)), List.of(new Effect.Commit(1)));
+    checker.afterTurn(1, 0, List.of(new Event.Read(7)), List.of(send(heartbeat(1))));
+    checker.afterTurn(1, 0, List.of(echo(1, 1)), List.of(new Effect.Commit(1)));
     turn(1, new Effect.ReadReady(7, 0));
-    checker.turned(1, 0, List.of(new Event.Read(8), echo(1, 2)), List.of());
+    checker.afterTurn(1, 0, List.of(new Event.Read(8), echo(1, 2)), List.of());
     breaks("a read observes all earlier commits", () -> turn(1, new Effect.ReadReady(8, 0)));
   }
 
@@ -282,11 +283,11 @@ class RulesTest {
     elect(1, noOp(1, 1));
     turn(1, send(heartbeat(1)));
     Event.Read seventh = new Event.Read(7);
-    checker.turned(1, 0, List.of(seventh, echo(1, 1)), List.of(send(heartbeat(2))));
-    checker.turned(1, 0, List.of(echo(0, 2)), List.of());
-    checker.turned(1, 0, List.of(echo(1, 2)), List.of(new Effect.ReadReady(7, 0)));
-    checker.turned(1, 0, List.of(new Event.Read(8)), List.of(send(heartbeat(3))));
-    checker.turned(1, 0, List.of(echo(0, 3), echo(1, 2)), List.of());
+    checker.afterTurn(1, 0, List.of(seventh, echo(1, 1)), List.of(send(heartbeat(2))));
+    checker.afterTurn(1, 0, List.of(echo(0, 2)), List.of());
+    checker.afterTurn(1, 0, List.of(echo(1, 2)), List.of(new Effect.ReadReady(7, 0)));
+    checker.afterTurn(1, 0, List.of(new Event.Read(8)), List.of(send(heartbeat(3))));
+    checker.afterTurn(1, 0, List.of(echo(0, 3), echo(1, 2)), List.of());
     breaks("a read is confirmed by a majority", () -> turn(1, new Effect.ReadReady(8, 0)));
   }
 
@@ -296,7 +297,9 @@ class RulesTest {
     Effect ready = new Effect.ReadReady(7, 0);
     breaks(
         "a read is confirmed by a majority",
-        () -> checker.turned(1, 0, List.of(new Event.Read(7)), List.of(send(heartbeat(1)), ready)));
+        () ->
+            checker.afterTurn(
+                1, 0, List.of(new Event.Read(7)), List.of(send(heartbeat(1)), ready)));
   }
 
   @Test
@@ -306,7 +309,7 @@ class RulesTest {
     turn(1, becomes(RoleName.CANDIDATE, 1));
     turn(1, becomes(RoleName.LEADER, 1), write(noOp(1, 1)));
     Effect ready = new Effect.ReadReady(7, 0);
-    assertThatCode(() -> checker.turned(1, 0, List.of(new Event.Read(7)), List.of(ready)))
+    assertThatCode(() -> checker.afterTurn(1, 0, List.of(new Event.Read(7)), List.of(ready)))
         .doesNotThrowAnyException();
   }
 
@@ -316,7 +319,7 @@ class RulesTest {
   }
 
   private void snapshotEnds(long to, boolean arrived) {
-    checker.turned(1, 0, List.of(new Event.SnapshotSent(to, 1, arrived)), List.of());
+    checker.afterTurn(1, 0, List.of(new Event.SnapshotSent(to, 1, arrived)), List.of());
   }
 
   @Test
@@ -339,7 +342,7 @@ class RulesTest {
   @Test
   void detectsReplacementOfActiveMember() {
     elect(1, noOp(1, 1));
-    checker.turned(1, 5_000, List.of(echo(1, 1)), List.of());
+    checker.afterTurn(1, 5_000, List.of(echo(1, 1)), List.of());
     checker.readmits(1, 3, 5_000);
     checker.readmits(1, 2, 15_000);
     breaks("an active member is not replaced", () -> checker.readmits(1, 2, 14_999));
@@ -348,11 +351,12 @@ class RulesTest {
   @Test
   void restartClearsPendingTransfer() {
     elect(1, noOp(1, 1));
-    turn(1, new Effect.Noted(Mark.TRANSFER_BEGUN));
+    turn(1, new Effect.Noted(RarePath.TRANSFER_BEGUN));
     breaks(
         "a transfer finishes within an election timeout",
-        () -> checker.turned(1, 1_000, List.of(), List.of()));
+        () -> checker.afterTurn(1, 1_000, List.of(), List.of()));
     checker.forgot(1, Recovered.NOTHING, List.of());
-    assertThatCode(() -> checker.turned(1, 1_000, List.of(), List.of())).doesNotThrowAnyException();
+    assertThatCode(() -> checker.afterTurn(1, 1_000, List.of(), List.of()))
+        .doesNotThrowAnyException();
   }
 }

@@ -62,7 +62,7 @@ final class MutantsOfNode {
           usual(
               "R18",
               "quota of failed requests never released",
-              NODE + "turns/NodeRequest.java",
+              NODE + "agents/NodeRequest.java",
               """
               release();
                   completeExceptionally(cause);\

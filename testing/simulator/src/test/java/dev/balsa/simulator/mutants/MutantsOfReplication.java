@@ -201,7 +201,7 @@ final class MutantsOfReplication {
           hard(
               "LD3",
               "leader takes a snapshot of entries that are not on its disk",
-              "engine/node/src/main/java/dev/balsa/node/turns/UnsyncedEntries.java",
+              "engine/node/src/main/java/dev/balsa/node/agents/UnsyncedEntries.java",
               "if (!isUnsynced(take.meta().index())) {",
               "if (take.meta().index() > 0) {"),
           hard(

@@ -21,14 +21,14 @@ final class MutantsOfSnapshots {
               CORE + "Follower.java",
               """
               if (meta.index() <= state.commitIndex()) {
-                    state.note(Mark.SNAPSHOT_LATE);
+                    state.note(RarePath.SNAPSHOT_LATE);
                     return;
                   }
                   if (state.log().holds(\
               """,
               """
               if (meta.index() <= state.log().start().index()) {
-                    state.note(Mark.SNAPSHOT_LATE);
+                    state.note(RarePath.SNAPSHOT_LATE);
                     return;
                   }
                   if (meta.index() > state.commitIndex() && state.log().holds(\

@@ -31,7 +31,7 @@ final class MutantsOfStorage {
           hard(
               "D1",
               "scrubbed data not verified",
-              LOG + "segments/Scrub.java",
+              LOG + "segments/LogScrub.java",
               "inProgress.isIntact() ? null : SegmentImage.of(file);",
               "inProgress.isIntact() ? null : null;"),
           usual(

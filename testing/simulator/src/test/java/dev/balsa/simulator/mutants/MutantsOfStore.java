@@ -15,7 +15,7 @@ final class MutantsOfStore {
           usual(
               "M45",
               "late tick from a former leader counted twice",
-              KV + "ControlChanges.java",
+              KV + "ControlCommands.java",
               "tick.fromMillis() + tick.elapsedMillis()",
               "before.logTimeMillis() + tick.elapsedMillis()"),
           usual(
@@ -33,14 +33,14 @@ final class MutantsOfStore {
           usual(
                   "KV3",
                   "lost tick never retried",
-                  KV + "duties/Ticks.java",
+                  KV + "duties/TickSchedule.java",
                   "nowNanos - proposedNanos >= RETRY_MILLIS * MILLI",
                   "false")
               .and("proposedMillis < expiryMillis && expiryMillis <= clockMillis", "false"),
           usual(
               "KV4",
               "leases that expire together share a revision",
-              KV + "ControlChanges.java",
+              KV + "ControlCommands.java",
               "draft.endRevision();",
               ""),
           usual(
@@ -100,13 +100,13 @@ final class MutantsOfStore {
           usual(
               "KV14",
               "transaction succeeds if any comparison holds",
-              KV + "Changes.java",
+              KV + "CommandExecutor.java",
               "allMatch(this::holds)",
               "anyMatch(this::holds)"),
           usual(
               "KV15",
               "token remains valid after a password change",
-              KV + "auth/AuthChanges.java",
+              KV + "auth/AuthCommands.java",
               "state.tokens().withoutUser(user.name())",
               "state.tokens()"),
           usual(

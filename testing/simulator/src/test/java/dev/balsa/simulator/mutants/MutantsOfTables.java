@@ -17,7 +17,7 @@ final class MutantsOfTables {
           usual(
               "TB1",
               "table listed before it is synced",
-              LOG + "files/FileDrafts.java",
+              LOG + "statefiles/FileDrafts.java",
               "file.sync();",
               ""),
           usual(
@@ -60,7 +60,7 @@ final class MutantsOfTables {
           usual(
               "TB6",
               "job's result used after a restore",
-              NODE + "turns/FileTask.java",
+              NODE + "agents/SubmittedJob.java",
               "abandoned = true;",
               ""),
           usual(

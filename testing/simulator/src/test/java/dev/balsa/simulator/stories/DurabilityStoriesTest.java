@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.simulator.CorruptionKinds;
 import dev.balsa.simulator.Scenario;
 import dev.balsa.simulator.SlowDisks;
-import dev.balsa.simulator.marks.SimMarks;
+import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.testing.FaultsTest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -118,7 +118,7 @@ class DurabilityStoriesTest {
         3,
         s -> {
           // Only some power failures tear a write, so repeat until enough have.
-          for (int i = 0; s.times(SimMarks.POWER_CUT_TORE) < 4; i++) {
+          for (int i = 0; s.times(SimPaths.POWER_CUT_TORE) < 4; i++) {
             assertThat(i).as("power failures").isLessThan(200);
             long leader = s.leader();
             s.write(leader, "x", "" + i);

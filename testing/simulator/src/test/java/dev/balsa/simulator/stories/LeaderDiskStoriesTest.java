@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.Counter;
 import dev.balsa.simulator.Scenario;
-import dev.balsa.simulator.marks.SimMarks;
+import dev.balsa.simulator.coverage.SimPaths;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +36,7 @@ class LeaderDiskStoriesTest {
         s -> {
           long leader = writeAheadOfDisk(s, 3);
           s.cutPowerOfAll();
-          assertThat(s.times(SimMarks.RECOVERED_LESS)).isEqualTo(1);
+          assertThat(s.times(SimPaths.RECOVERED_LESS)).isEqualTo(1);
           s.leader();
           assertThat(s.read(leader, "x")).isEqualTo("3");
         });

@@ -10,7 +10,7 @@ import dev.balsa.node.RequestException;
 import dev.balsa.simulator.MembershipSteps;
 import dev.balsa.simulator.Scenario;
 import dev.balsa.simulator.UpgradeSteps;
-import dev.balsa.simulator.marks.SimMarks;
+import dev.balsa.simulator.coverage.SimPaths;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -21,10 +21,10 @@ class UpgradeStoriesTest {
     UpgradeSteps.play(s -> {
       s.others().forEach(member -> restart(s, member, NEW));
       s.others().forEach(member -> restart(s, member, OLD));
-      assertThat(s.times(SimMarks.SNAPSHOT_TO_OLD_BUILD)).isPositive();
+      assertThat(s.times(SimPaths.SNAPSHOT_TO_OLD_BUILD)).isPositive();
       restart(s, 1, NEW);
       restart(s, 2, NEW);
-      assertThat(s.times(SimMarks.SNAPSHOT_TO_NEW_BUILD)).isPositive();
+      assertThat(s.times(SimPaths.SNAPSHOT_TO_NEW_BUILD)).isPositive();
       assertThat(s.failure(UpgradeSteps.upgrade(s, 1)))
           .isInstanceOf(RequestException.NotDone.class)
           .hasMessageContaining("member 3 runs version old");
@@ -34,7 +34,7 @@ class UpgradeStoriesTest {
       raise(s, s.others(s.leader()).getFirst());
       UpgradeSteps.install(s, 2, OLD);
       s.start(2);
-      assertThat(s.times(SimMarks.OLD_BUILD_NOT_STARTED)).isOne();
+      assertThat(s.times(SimPaths.OLD_BUILD_NOT_STARTED)).isOne();
       assertThat(s.read(2, "restarted")).isEqualTo("3 new");
     });
   }
@@ -55,7 +55,7 @@ class UpgradeStoriesTest {
       s.write(leader, "x", "after the raise");
 
       s.start(late);
-      s.await("the older build to stop", () -> s.times(SimMarks.OLD_BUILD_STOPPED) == 1);
+      s.await("the older build to stop", () -> s.times(SimPaths.OLD_BUILD_STOPPED) == 1);
       s.start(late);
       assertThat(s.read(late, "x")).isEqualTo("after the raise");
       assertThat(UpgradeSteps.level(s, late)).isEqualTo(ClusterLevel.TEST);

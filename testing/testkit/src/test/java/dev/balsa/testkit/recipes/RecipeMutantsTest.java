@@ -64,10 +64,10 @@ class RecipeMutantsTest {
           new Bug(
               "a timed-out waiter leaves its key",
               HOLDS + "Acquisition",
-              "if ((isGuardSufficient || awaitTurn(key)) && key.grant()) {",
+              "if ((isGuardSufficient || awaitAdmission(key)) && key.grant()) {",
               "if (deadline.lengthNanos() <= 2e9 && !isGuardSufficient && !queue.admits(key)) {"
                   + " own = null; return false; }"
-                  + " if ((isGuardSufficient || awaitTurn(key)) && key.grant()) {",
+                  + " if ((isGuardSufficient || awaitAdmission(key)) && key.grant()) {",
               "HoldSeedsTest.lock",
               "every waiter is served"),
           new Bug(
@@ -79,14 +79,14 @@ class RecipeMutantsTest {
               "no holder writes after the next one"),
           new Bug(
               "readers and writers are ordered by key",
-              HOLDS + "KeyMirror",
+              HOLDS + "KeyCache",
               "comparingLong(KeyValue::createRevision)",
               "comparing(KeyValue::key)",
               "HoldSeedsTest.readWriteLock",
               "holders exclude each other"),
           new Bug(
               "permits are ordered by key",
-              HOLDS + "KeyMirror",
+              HOLDS + "KeyCache",
               "comparingLong(KeyValue::createRevision)",
               "comparing(KeyValue::key)",
               "HoldSeedsTest.semaphore",
@@ -121,7 +121,7 @@ class RecipeMutantsTest {
               "every waiter is served"),
           new Bug(
               "a follower keeps deleted keys after a reload",
-              HOLDS + "StateFollower",
+              HOLDS + "StateWatcher",
               "changes.take(elements::clear)",
               "changes.take(() -> {})",
               "StateSeedsTest.followersGetWholeRevisionsInOrderAndTheLastOne",
@@ -156,7 +156,7 @@ class RecipeMutantsTest {
               "each element has its effect once"),
           new Bug(
               "take does not remove its element",
-              "engine/kv/src/main/java/dev/balsa/kv/Changes",
+              "engine/kv/src/main/java/dev/balsa/kv/CommandExecutor",
               "draft.delete(element);",
               "if (element.modRevision() % 9 > 0) draft.delete(element);",
               "DataSeedsTest.takes",
@@ -170,7 +170,7 @@ class RecipeMutantsTest {
               "sequence numbers are unique"),
           new Bug(
               "time to live uses the leader's clock",
-              "engine/kv/src/main/java/dev/balsa/kv/duties/Ticks",
+              "engine/kv/src/main/java/dev/balsa/kv/duties/TickSchedule",
               "new TickRequest(fromMillis, clockMillis - fromMillis)",
               "new TickRequest(Math.max(clockMillis, nowNanos / MILLI), 0)",
               "DataSeedsTest.timeToLive",

@@ -1,5 +1,0 @@
-/** Commands that read or modify a member's files directly. */
-@NullMarked
-package dev.balsa.cli.files;
-
-import org.jspecify.annotations.NullMarked;

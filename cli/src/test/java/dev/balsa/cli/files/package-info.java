@@ -1,5 +1,0 @@
-/** Tests of the commands that operate on a member's files. */
-@NullMarked
-package dev.balsa.cli.files;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Runs the jobs of a state that is stored in files. */
-@NullMarked
-package dev.balsa.node.files;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of a state with files. */
-@NullMarked
-package dev.balsa.node.files;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Tests of a state with files. */
+@NullMarked
+package dev.balsa.node.statefiles;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of the mirror files and the console log. */
-@NullMarked
-package dev.balsa.lab.mirror;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Crash points for code that uses {@link java.nio.file.Files}, on a file system in memory. */
-@NullMarked
-package dev.balsa.testing.files;
-
-import org.jspecify.annotations.NullMarked;
