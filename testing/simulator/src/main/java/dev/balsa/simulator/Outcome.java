@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param events the number of events
  * @param simulatedNanos the simulated time
  * @param operations the number of completed client operations
- * @param marks the counts of rare events
+ * @param coverage the counts of rare events
  */
 public record Outcome(
     long seed,
