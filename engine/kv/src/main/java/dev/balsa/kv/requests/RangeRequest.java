@@ -1,6 +1,7 @@
 package dev.balsa.kv.requests;
 
 import dev.balsa.core.Bytes;
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
  * Reads keys, like etcd's {@code RangeRequest}.
@@ -20,6 +21,7 @@ import dev.balsa.core.Bytes;
  * @param minCreateRevision the minimum create revision of returned pairs, or 0 for no limit
  * @param maxCreateRevision the maximum create revision of returned pairs, or 0 for no limit
  */
+@RecordBuilder
 public record RangeRequest(
     Bytes key,
     Bytes rangeEnd,
@@ -34,7 +36,7 @@ public record RangeRequest(
     long maxModRevision,
     long minCreateRevision,
     long maxCreateRevision)
-    implements RequestOp {
+    implements RequestOp, RangeRequestBuilder.With {
   /** The sort direction. The order of the constants is part of the command format. */
   public enum SortOrder {
     /** Unspecified, which sorts in ascending order. */
@@ -75,112 +77,29 @@ public record RangeRequest(
     return range(prefix, KeyRange.prefixEnd(prefix));
   }
 
-  /** Returns a copy with the given limit on the number of pairs. */
-  public RangeRequest withLimit(long newLimit) {
-    return new RangeRequest(
-        key,
-        rangeEnd,
-        newLimit,
-        revision,
-        sortOrder,
-        sortTarget,
-        serializable,
-        keysOnly,
-        countOnly,
-        minModRevision,
-        maxModRevision,
-        minCreateRevision,
-        maxCreateRevision);
-  }
-
   /** Returns a copy that reads at the given revision. */
   public RangeRequest at(long newRevision) {
-    return new RangeRequest(
-        key,
-        rangeEnd,
-        limit,
-        newRevision,
-        sortOrder,
-        sortTarget,
-        serializable,
-        keysOnly,
-        countOnly,
-        minModRevision,
-        maxModRevision,
-        minCreateRevision,
-        maxCreateRevision);
+    return withRevision(newRevision);
   }
 
   /** Returns a copy that requests only the count. */
   public RangeRequest counting() {
-    return new RangeRequest(
-        key,
-        rangeEnd,
-        limit,
-        revision,
-        sortOrder,
-        sortTarget,
-        serializable,
-        keysOnly,
-        true,
-        minModRevision,
-        maxModRevision,
-        minCreateRevision,
-        maxCreateRevision);
+    return withCountOnly(true);
   }
 
   /** Returns a copy that omits the values. */
   public RangeRequest withoutValues() {
-    return new RangeRequest(
-        key,
-        rangeEnd,
-        limit,
-        revision,
-        sortOrder,
-        sortTarget,
-        serializable,
-        true,
-        countOnly,
-        minModRevision,
-        maxModRevision,
-        minCreateRevision,
-        maxCreateRevision);
+    return withKeysOnly(true);
   }
 
   /** Returns a serializable copy, which is served from the member's local state. */
   public RangeRequest local() {
-    return new RangeRequest(
-        key,
-        rangeEnd,
-        limit,
-        revision,
-        sortOrder,
-        sortTarget,
-        true,
-        keysOnly,
-        countOnly,
-        minModRevision,
-        maxModRevision,
-        minCreateRevision,
-        maxCreateRevision);
+    return withSerializable(true);
   }
 
   /** Returns a copy with the given sort order. */
   public RangeRequest sorted(SortTarget target, SortOrder order) {
-    return new RangeRequest(
-        key,
-        rangeEnd,
-        limit,
-        revision,
-        order,
-        target,
-        serializable,
-        keysOnly,
-        countOnly,
-        minModRevision,
-        maxModRevision,
-        minCreateRevision,
-        maxCreateRevision);
+    return withSortTarget(target).withSortOrder(order);
   }
 
   public KeyRange keys() {
