@@ -302,7 +302,8 @@ final class Follower implements Role {
    * election timeout (docs/design/consensus.md#failover). A late notification is ignored, because
    * all followers would otherwise start an election simultaneously.
    */
-  void disconnected(long member) {
+  @Override
+  public void disconnected(long member) {
     if (member != HardState.NONE
         && member == state.leader()
         && state.nowNanos() - earlyDeadlineNanos < 0) {

@@ -128,6 +128,14 @@ final class Leader implements Role {
     state.effects().respond(new Effect.Proposed(proposal.id(), first, count, state.term()));
   }
 
+  @Override
+  public void disconnected(long member) {
+    Progress follower = followers.find(member);
+    if (follower != null) {
+      follower.recordDisconnection();
+    }
+  }
+
   long uncommittedBytes() {
     return uncommittedBytes;
   }

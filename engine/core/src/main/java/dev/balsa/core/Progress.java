@@ -29,6 +29,7 @@ final class Progress {
   private long advancedNanos;
 
   private boolean responded;
+  private boolean disconnected;
 
   private boolean streaming = true;
   private boolean probeWanted;
@@ -134,10 +135,20 @@ final class Progress {
       advancedNanos = nowNanos;
     }
     responded = true;
+    disconnected = false;
     contactNanos = nowNanos;
     diskFull = response.diskFull();
     diskNanos = response.diskMillis() * Timeouts.NANOS_PER_MILLI;
     echoedRound = Math.max(echoedRound, response.round());
+  }
+
+  void recordDisconnection() {
+    disconnected = true;
+  }
+
+  /** Returns whether the follower's connection has closed since its last response. */
+  boolean isDisconnected() {
+    return disconnected;
   }
 
   boolean hasResponded() {

@@ -94,11 +94,7 @@ public final class Raft implements ConsensusCore {
       }
       case Event.Persisted persisted ->
           state.log().persisted(persisted.sequence(), state.nowNanos());
-      case Event.Disconnected lost -> {
-        if (role instanceof Follower follower) {
-          follower.disconnected(lost.member());
-        }
-      }
+      case Event.Disconnected lost -> role.disconnected(lost.member());
       case Event.LogRead read -> role.logRead(read);
       case Event.DiskFull full -> state.diskFilled(full.spareBytes());
       case Event.DiskHasRoom ignored -> state.diskHasSpace();

@@ -31,6 +31,9 @@ sealed interface Role permits Follower, Candidate, Leader {
   /** Handles a snapshot received from another server, unless it is stale. */
   void snapshotReceived(SnapshotMeta meta);
 
+  /** Handles the hint that the connection to a member has closed. */
+  default void disconnected(long member) {}
+
   /** Handles the outcome of sending a snapshot to a follower. */
   default void snapshotSent(Event.SnapshotSent sent) {}
 

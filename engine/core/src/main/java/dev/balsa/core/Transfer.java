@@ -72,6 +72,7 @@ final class Transfer {
 
   private boolean isFit(Progress follower) {
     return !follower.diskFull()
+        && !follower.isDisconnected()
         && !follower.isUnresponsive(state.nowNanos(), state.timeouts().electionNanos());
   }
 

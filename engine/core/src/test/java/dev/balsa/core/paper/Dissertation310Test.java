@@ -125,6 +125,20 @@ class Dissertation310Test {
     assertThat(server.on(transfer(HardState.NONE))).contains("send TimeoutNow 1->2 term=1");
   }
 
+  /** In a rolling restart, a follower may have stopped just before the leader does. */
+  @Test
+  void dissertation310_prefersAFollowerThatHasRespondedSinceItDisconnected() {
+    for (long reachable = 2; reachable <= 5; reachable++) {
+      OneServer server = OneServer.of(5).settled();
+      for (long follower = 2; follower <= 5; follower++) {
+        server.on(new Event.Disconnected(follower));
+      }
+      server.receive(ok(reachable, 1, 1, 1, 1));
+      assertThat(server.on(transfer(HardState.NONE)))
+          .contains("send TimeoutNow 1->" + reachable + " term=1");
+    }
+  }
+
   @Test
   void dissertation310_nonLeaderRejectsTransfer() {
     OneServer server = OneServer.of(3);
