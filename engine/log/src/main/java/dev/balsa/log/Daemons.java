@@ -1,5 +1,7 @@
 package dev.balsa.log;
 
+import java.security.AccessController;
+import java.security.PrivilegedAction;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -49,17 +51,25 @@ public final class Daemons {
       while (root.getParent() != null) {
         root = root.getParent();
       }
-      Thread thread =
+      Thread.Builder builder =
           Thread.ofPlatform()
               .name(name)
               .daemon()
               .group(root)
               .priority(Thread.NORM_PRIORITY)
-              .inheritInheritableThreadLocals(false)
-              .unstarted(task);
+              .inheritInheritableThreadLocals(false);
+      Thread thread = withoutCallers(() -> builder.unstarted(task));
       thread.setContextClassLoader(contextLoader);
       return thread;
     };
+  }
+
+  /** Before Java 24, a new thread retains the loader of every class on its creator's stack. */
+  @SuppressWarnings("removal") // It is called only on versions that have it.
+  private static Thread withoutCallers(Supplier<Thread> creation) {
+    return Runtime.version().feature() < 24
+        ? AccessController.doPrivileged((PrivilegedAction<Thread>) creation::get)
+        : creation.get();
   }
 
   /**

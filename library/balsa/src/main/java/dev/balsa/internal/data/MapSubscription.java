@@ -97,7 +97,7 @@ final class MapSubscription<K, V> implements WatchListener {
         watch(revision);
       }
     } catch (RuntimeException failure) {
-      if (!Retries.isPermanent(failure)) {
+      if (!Retries.isPermanent(failure) || Retries.needsOperator(failure)) {
         throw failure;
       }
       onFailure(failure);

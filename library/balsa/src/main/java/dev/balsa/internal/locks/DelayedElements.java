@@ -59,15 +59,22 @@ public record DelayedElements(RecipeContext context, QueueKeys keys) {
   }
 
   /**
-   * Moves all elements that are due.
+   * Moves all elements that are due, unless the store is full.
    *
    * @throws dev.balsa.exception.RequestFailedException if a request fails
    */
   public void moveAll() throws InterruptedException {
     Deadline now = Deadline.after(context.threads(), Duration.ZERO);
     boolean mayHaveMore = Retries.until(now, () -> count(ReadMode.LINEARIZABLE)).isDue();
-    while (mayHaveMore) {
-      mayHaveMore = Retries.until(now, this::moveBatch);
+    try {
+      while (mayHaveMore) {
+        mayHaveMore = Retries.until(now, this::moveBatch);
+      }
+    } catch (RejectedException rejected) {
+      // The caller may be about to free space by removing the other elements.
+      if (rejected.reason() != RejectedException.Reason.NO_SPACE) {
+        throw rejected;
+      }
     }
   }
 

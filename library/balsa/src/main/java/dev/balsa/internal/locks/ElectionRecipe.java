@@ -2,7 +2,6 @@ package dev.balsa.internal.locks;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RequestFailedException;
-import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.threads.Callback;
 import dev.balsa.internal.threads.CallbackList;
@@ -11,7 +10,6 @@ import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.internal.threads.SerialTask;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.Hold;
@@ -298,8 +296,7 @@ public final class ElectionRecipe implements LeaderElection {
         enter(proposed);
       }
     } catch (RequestFailedException failure) {
-      KvError error = Failures.storeError(failure);
-      if (error == KvError.NO_SPACE || error == KvError.AUTH_FAILED) {
+      if (Retries.needsOperator(failure)) {
         pause(RETRY);
       } else if (Retries.isPermanent(failure)) {
         closeAfter(failure);

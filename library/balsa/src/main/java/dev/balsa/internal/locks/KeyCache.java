@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,6 +155,7 @@ class KeyCache implements AutoCloseable {
   }
 
   private void readInBackground() {
+    AtomicBoolean isFirstAttempt = new AtomicBoolean(revision() == 0);
     Retries.inBackground(
         context.requests(),
         this::isLoading,
@@ -161,8 +163,9 @@ class KeyCache implements AutoCloseable {
           try {
             reload();
           } catch (RuntimeException cause) {
-            // A reload waits out a password change, but the first read reports a wrong password.
-            if (!Retries.isPermanent(cause) || (revision() > 0 && Retries.needsOperator(cause))) {
+            // Only the first attempt reports a wrong password. Later, the password has changed.
+            boolean isLater = !isFirstAttempt.getAndSet(false);
+            if (!Retries.isPermanent(cause) || (isLater && Retries.needsOperator(cause))) {
               throw cause;
             }
             fail(cause);

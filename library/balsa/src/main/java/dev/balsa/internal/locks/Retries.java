@@ -15,6 +15,7 @@ import dev.balsa.kv.responses.Response;
 import dev.balsa.log.AsyncLogger;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -69,6 +70,7 @@ public final class Retries {
     var decoded = new WeakReference<>(element);
     AsyncCall.onRemoved(
         element,
+        List.of(requests, put.prefix()),
         found -> {
           // An equal element that was removed earlier may have had other bytes.
           Bytes value = decoded.refersTo(found) ? put.value() : KeyHandle.encode(codec, found);
@@ -105,7 +107,7 @@ public final class Retries {
   }
 
   /** Returns whether the store is full or a login has failed, which lasting work waits out. */
-  static boolean needsOperator(RuntimeException failure) {
+  public static boolean needsOperator(RuntimeException failure) {
     return failure instanceof RejectedException rejected
         && (rejected.reason() == RejectedException.Reason.NO_SPACE
             || Failures.storeError(rejected) == KvError.AUTH_FAILED);

@@ -69,11 +69,15 @@ public final class AsyncCall<T extends @Nullable Object> {
     interrupt();
   }
 
-  /** Notes that the calling thread has removed an element, in case nobody receives its result. */
-  public static <E> void onRemoved(E element, UnreceivedResult.PutBack<E> putBack) {
+  /**
+   * Notes that the calling thread has removed an element, in case nobody receives its result.
+   *
+   * @param source identifies the queue or the end of a deque, by equality
+   */
+  public static <E> void onRemoved(E element, Object source, UnreceivedResult.PutBack<E> putBack) {
     AsyncCall<?> current = CURRENT.get();
     if (current != null) {
-      current.unreceived.onRemoved(element, putBack);
+      current.unreceived.onRemoved(element, source, putBack);
     }
   }
 

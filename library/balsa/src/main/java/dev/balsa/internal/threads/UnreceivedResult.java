@@ -38,23 +38,55 @@ public final class UnreceivedResult {
     void accept(T element) throws InterruptedException;
   }
 
-  /** The elements that the call has removed. The keys are weak, because it may consume forever. */
-  private Map<Object, PutBack<Object>> removed = new WeakHashMap<>();
+  /** How many equal elements came from one source, and how to put one of them back. */
+  private record Removals(Object source, long count, PutBack<Object> putBack) {}
+
+  /**
+   * The elements that the call has removed, each with its latest source last. The keys are weak,
+   * because the call may consume forever.
+   */
+  private final Map<Object, List<Removals>> removed = new WeakHashMap<>();
+
+  /** The removals that have not been put back, by the elements as they are after the call. */
+  private final Map<Object, List<Removals>> outstanding = new HashMap<>();
 
   private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
 
   @SuppressWarnings("unchecked") // It is applied only to objects that are equal to the element.
-  <T> void onRemoved(T element, PutBack<T> putBack) {
+  <T> void onRemoved(T element, Object source, PutBack<T> putBack) {
     // A put alone would keep an equal earlier key, which may be collected first.
-    removed.remove(element);
-    removed.put(element, (PutBack<Object>) putBack);
+    List<Removals> earlier = Objects.requireNonNullElse(removed.remove(element), List.of());
+    List<Removals> updated = new ArrayList<>();
+    long count = 1;
+    for (Removals each : earlier) {
+      if (each.source.equals(source)) {
+        count += each.count;
+      } else {
+        updated.add(each);
+      }
+    }
+    updated.add(new Removals(source, count, (PutBack<Object>) putBack));
+    removed.put(element, updated);
   }
 
   /** Gives back the whole result of the call. */
   void giveBack(@Nullable Object result) {
     // The call may have modified its elements, and so their hash codes.
-    removed = new HashMap<>(removed);
+    removed.forEach((element, removals) ->
+        outstanding.computeIfAbsent(element, absent -> new ArrayList<>()).addAll(removals));
     release(result);
+  }
+
+  /** Puts an element back at most as often as it was removed, although a result may repeat it. */
+  private void putBack(Object element) throws InterruptedException {
+    List<Removals> removals = Objects.requireNonNull(outstanding.get(element));
+    if (!removals.isEmpty()) {
+      Removals latest = removals.removeLast();
+      if (latest.count > 1) {
+        removals.add(new Removals(latest.source, latest.count - 1, latest.putBack));
+      }
+      latest.putBack.accept(element);
+    }
   }
 
   /** Closes or puts back an object, or else its parts. A failure affects no other part. */
@@ -70,8 +102,8 @@ public final class UnreceivedResult {
         case NearCache<?, ?> cache -> cache.close();
         // The parts of a view such as asMap() are in the cluster.
         case Object own when own.getClass().getName().startsWith("dev.balsa.internal.") -> {}
-        case Object element when !removed.isEmpty() && removed.containsKey(element) ->
-            Objects.requireNonNull(removed.get(element)).accept(element);
+        case Object element when !outstanding.isEmpty() && outstanding.containsKey(element) ->
+            putBack(element);
         default -> {
           if (visited.add(result)) {
             parts(result).forEach(this::release);

@@ -14,6 +14,7 @@ import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.backend.WatchListener;
 import dev.balsa.internal.data.MapRecipe;
+import dev.balsa.internal.locks.ElectionRecipe;
 import dev.balsa.internal.locks.LockRecipe;
 import dev.balsa.internal.locks.QueueConsumer;
 import dev.balsa.internal.locks.QueueKeys;
@@ -25,6 +26,7 @@ import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.DistributedMap;
@@ -34,18 +36,25 @@ import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.Registration;
 import dev.balsa.recipes.Subscription;
+import dev.balsa.testing.Seeds;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a failure of the cluster or of the application leaves behind ends without intervention. */
@@ -60,6 +69,7 @@ class FailureCleanupTest {
   private boolean isNextResponseLost;
   private boolean isFull;
   private boolean isPasswordWrong;
+  private @Nullable KvError grantError;
   private TestCluster cluster;
   private Balsa client;
   private Balsa other;
@@ -170,6 +180,11 @@ class FailureCleanupTest {
               }
               if (isPasswordWrong && method.getName().equals("read")) {
                 return CompletableFuture.failedFuture(new KvException(KvError.AUTH_FAILED));
+              }
+              if (grantError != null
+                  && method.getName().equals("write")
+                  && arguments[0] instanceof LeaseGrantRequest) {
+                return CompletableFuture.failedFuture(new KvException(grantError));
               }
               if (isFull
                   && method.getName().equals("write")
@@ -380,6 +395,25 @@ class FailureCleanupTest {
   }
 
   @Test
+  void viewDrainsFullStoreThatCannotMoveDueElement() {
+    var random = new SplittableRandom(Seeds.FIRST);
+    List<String> available = random.ints(random.nextInt(1, 9)).mapToObj(Integer::toString).toList();
+    DistributedQueue<String> queue = plantedQueue();
+    queue.put("due", ofSeconds(1));
+    available.forEach(queue::put);
+    cluster.advance(ofSeconds(5));
+    isFull = true;
+    BlockingQueue<String> view = queue.asBlockingQueue();
+    assertThat(view.peek()).isEqualTo(available.getFirst());
+    assertThat(List.copyOf(view)).isEqualTo(available);
+    List<String> drained = new ArrayList<>();
+    view.drainTo(drained);
+    assertThat(drained).isEqualTo(available);
+    isFull = false;
+    assertThat(view.peek()).isEqualTo("due");
+  }
+
+  @Test
   void reloadWaitsOutPasswordChange() {
     List<Map<String, String>> states = new ArrayList<>();
     var followerEnd = plantedMap().follow(states::add).terminated();
@@ -394,6 +428,51 @@ class FailureCleanupTest {
     assertThat(followerEnd).isNotDone();
     assertThat(registrationEnd).isNotDone();
     assertThat(states.getLast()).isEqualTo(Map.of("k", "1", "new", "2"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"listen", "listen after a revision", "follow", "onLeaderChange"})
+  void listenerThatStartsDuringOutageWaitsOutPasswordChange(String call) {
+    var random = new SplittableRandom(Seeds.FIRST);
+    List<String> heard = new ArrayList<>();
+    Consumer<Object> listener = event -> heard.add(event.toString());
+    cluster.isolate(client);
+    Subscription subscription =
+        switch (call) {
+          case "listen" -> plantedMap().listen(listener::accept);
+          case "follow" -> plantedMap().follow(listener::accept);
+          case "onLeaderChange" -> plantedElection().onLeaderChange(listener::accept);
+          default -> plantedMap().listen(0, listener::accept);
+        };
+    var end = subscription.terminated();
+    cluster.advance(Duration.ofMillis(random.nextInt(100, 12_000)));
+    isPasswordWrong = true;
+    // The request in progress times out, and the next one is rejected.
+    cluster.advance(Duration.ofMillis(random.nextInt(6_000, 12_000)));
+    cluster.heal();
+    isPasswordWrong = false;
+    cluster.advance(ofSeconds(10));
+    other.map("m", Codec.utf8(), Codec.utf8()).put("k", "news");
+    other.election("e").campaign("news");
+    cluster.advance(ofSeconds(2));
+    assertThat(end).isNotDone();
+    assertThat(heard.getLast()).contains("news");
+  }
+
+  private LeaderElection plantedElection() {
+    return new ElectionRecipe(plantedContext(), KeyLayout.election("e"));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NO_SPACE", "TOO_MANY_LEASES", "LEASES_FULL", "AUTH_FAILED"})
+  void candidateLeadsAgainOnceItCanGetNewLease(KvError error) throws Exception {
+    LeaderElection election = plantedElection().campaign();
+    election.waitUntilLeader();
+    grantError = error;
+    loseLease();
+    assertThat(election.isLeader()).isFalse();
+    grantError = null;
+    assertThat(election.waitUntilLeader(ofSeconds(30))).isNotNull();
   }
 
   @Test

@@ -12,9 +12,11 @@ import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.Hold;
+import dev.balsa.testing.Seeds;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +31,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -236,6 +239,41 @@ class GivingUpTest {
       cluster.advance(ofSeconds(3));
       assertThat(balsa.queue("q", NewerOrder.class).poll(Duration.ZERO)).isEqualTo(queued);
       assertThat(balsa.deque("d", NewerOrder.class).pollFirst()).isEqualTo(pushed);
+    }
+  }
+
+  @Test
+  void eachElementIsPutBackOnceWhereItCameFrom() {
+    var random = new SplittableRandom(Seeds.FIRST);
+    try (TestCluster cluster = start()) {
+      Balsa balsa = cluster.member(1);
+      for (int round = 0; round < 20; round++) {
+        var queues =
+            List.of(balsa.queue("a" + round, String.class), balsa.queue("b" + round, String.class));
+        List<List<String>> expected = List.of(new ArrayList<>(), new ArrayList<>());
+        int[] sources = random.ints(random.nextInt(1, 6), 0, queues.size()).toArray();
+        for (int source : sources) {
+          String element = "e" + random.nextInt(2);
+          queues.get(source).put(element);
+          expected.get(source).add(element);
+        }
+        var future =
+            balsa.async(() -> {
+              List<String> result = new ArrayList<>();
+              for (int source : sources) {
+                result.addAll(Collections.nCopies(random.nextInt(1, 3), queues.get(source).take()));
+              }
+              balsa.sleep(ofSeconds(1));
+              return result;
+            });
+        cluster.advance(SETTLE);
+        assertThat(future.cancel(false)).isTrue();
+        cluster.advance(ofSeconds(2));
+        for (int source = 0; source < queues.size(); source++) {
+          assertThat(List.copyOf(queues.get(source).asBlockingQueue()))
+              .containsExactlyInAnyOrderElementsOf(expected.get(source));
+        }
+      }
     }
   }
 
