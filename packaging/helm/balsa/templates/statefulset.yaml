@@ -151,7 +151,8 @@ spec:
               path: /readyz
               port: metrics
             periodSeconds: 5
-            timeoutSeconds: 5
+            # By default, a blocked /readyz fails after 7 seconds.
+            timeoutSeconds: 10
           resources: {{- toYaml .Values.resources | nindent 12 }}
           terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:

@@ -99,7 +99,7 @@ public interface BalsaMember extends Balsa {
    * @param id the member's ID
    * @throws IllegalArgumentException if the ID is invalid
    * @throws dev.balsa.exception.RejectedException if there is no such member, there is no leader,
-   *     or the change would endanger the quorum
+   *     the change would endanger the quorum, or it has waited a minute for a new voter to catch up
    * @throws dev.balsa.exception.UnknownOutcomeException if the change is not complete within a
    *     minute, or the thread is interrupted
    */

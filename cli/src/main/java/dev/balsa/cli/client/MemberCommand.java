@@ -270,7 +270,10 @@ public final class MemberCommand {
   @Command(
       name = "replace",
       mixinStandardHelpOptions = true,
-      description = "Replaces a voter with a new one in a single step.",
+      description = {
+        "Replaces a voter with a new one in a single step.",
+        "Until the new voter has caught up, removing it cancels the replacement."
+      },
       footer = {
         "",
         "Examples:",

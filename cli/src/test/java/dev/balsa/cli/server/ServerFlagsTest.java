@@ -13,10 +13,13 @@ import dev.balsa.server.Advertisement;
 import dev.balsa.server.ExitCode;
 import dev.balsa.server.ServerConfig;
 import dev.balsa.server.config.RateLimits;
+import dev.balsa.testing.Sources;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,5 +140,16 @@ class ServerFlagsTest {
         .isThrownBy(() -> config(line))
         .withMessageContaining(message);
     assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void chartsReadinessProbeOutlastsTheHealthCheck() throws Exception {
+    Path chart = Sources.root().resolve("packaging/helm/balsa/templates/statefulset.yaml");
+    Matcher probe =
+        Pattern.compile("(?s)readinessProbe:.*?timeoutSeconds: (\\d+)")
+            .matcher(Files.readString(chart));
+    assertThat(probe.find()).isTrue();
+    assertThat(Integer.parseInt(probe.group(1)) * 1000)
+        .isGreaterThan(config("").settings().timeouts().healthTimeoutMillis());
   }
 }

@@ -45,16 +45,16 @@ class HandshakeTest {
           one,
           two,
           RejectionReason.WRONG_CLUSTER,
-          "expected cluster id 000000000000feed, got 00000000000ba15a; member 1 belongs to another"
-              + " cluster; check its peer addresses and its data directory");
+          "expected internal cluster id 000000000000feed, got 00000000000ba15a; one side belongs"
+              + " to another cluster; check the peer addresses and the data directories of both");
       assertRejected(
           two,
           one,
           RejectionReason.WRONG_CLUSTER,
-          "expected cluster id 00000000000ba15a, got 000000000000feed; member 2 belongs to another"
-              + " cluster; check its peer addresses and its data directory");
+          "expected internal cluster id 00000000000ba15a, got 000000000000feed; one side belongs"
+              + " to another cluster; check the peer addresses and the data directories of both");
       one.await("the state", node -> node.link(2).state() == PeerConnectionStatus.State.REJECTED);
-      assertThat(one.link(2).lastError()).contains("expected cluster id");
+      assertThat(one.link(2).lastError()).contains("expected internal cluster id");
     }
   }
 

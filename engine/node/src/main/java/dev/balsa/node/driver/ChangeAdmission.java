@@ -12,6 +12,7 @@ import dev.balsa.node.PeerMessage.ForwardedChangeResponse;
 import dev.balsa.node.PeerMessage.ForwardedChangeResponse.Outcome;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.NotDone.Obstacle;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -74,11 +75,26 @@ final class ChangeAdmission {
 
   /** Runs on the consensus thread, so no other change can intervene. */
   private MembershipTarget apply(ForwardedChange request, MembershipTarget members) {
-    NotDone obstacle = obstacle(request, node.status());
+    NodeStatus status = node.status();
+    NotDone obstacle = obstacle(request, status);
     if (obstacle != null) {
       throw obstacle;
     }
+    Configuration now = status.members().configuration();
+    if (removesLastNewVoter(request.change(), now)) {
+      // A voter that the new one was to replace must stay. A pending demotion proceeds.
+      List<Long> voters = now.voters().stream().filter(id -> !now.learners().contains(id)).toList();
+      return new MembershipTarget(voters, now.learners(), List.of());
+    }
     return request.change().applyTo(members);
+  }
+
+  /** A member that rejoins is not new: it shares its number with a voter, and both are removed. */
+  private static boolean removesLastNewVoter(ChangeRequest change, Configuration now) {
+    return change.kind() == Kind.REMOVE
+        && now.next().stream().anyMatch(change::removes)
+        && now.next().stream().allMatch(id -> now.votes(id) || change.removes(id))
+        && now.voters().stream().noneMatch(change::removes);
   }
 
   private @Nullable NotDone obstacle(ForwardedChange request, NodeStatus status) {

@@ -1,8 +1,10 @@
 package dev.balsa.node.driver;
 
+import dev.balsa.core.Configuration;
 import dev.balsa.core.CoreStatus;
 import dev.balsa.core.HardState;
 import dev.balsa.core.RoleName;
+import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.ChangeRequest;
 import dev.balsa.node.ChangeRequest.Kind;
 import dev.balsa.node.MembershipView;
@@ -163,7 +165,7 @@ final class ChangeForwarder {
       expire(open, members);
     } else if (open.needsAttempt() && nowNanos >= open.retryNanos && !open.request.isDone()) {
       open.retryNanos = nowNanos + settings.limits().timeouts().retryMillis() * MILLI;
-      send(open, status, members);
+      send(nowNanos, open, status, members);
     }
   }
 
@@ -182,7 +184,7 @@ final class ChangeForwarder {
     open.hasStarted = isPlanned;
   }
 
-  private void send(Open open, CoreStatus status, MembershipView members) {
+  private void send(long nowNanos, Open open, CoreStatus status, MembershipView members) {
     long leader = status.role() == RoleName.LEADER ? settings.member() : status.leader();
     if (leader == HardState.NONE
         || (leader != settings.member() && !transport.isConnected(leader))) {
@@ -206,6 +208,16 @@ final class ChangeForwarder {
       open.request.fail(open.mayHaveStarted() ? open.failure() : notAllowed);
       return;
     }
+    List<String> awaited = awaitedVoters(change, members.configuration());
+    if (open.request.options().waitsForNewVoters() && !awaited.isEmpty()) {
+      // If the removal waited in the log, it could take effect long after its caller gave up.
+      open.obstacle =
+          new NotDone(
+              NotDone.Obstacle.VOTER_NOT_STARTED,
+              "the added members " + awaited + " have not caught up; start or remove them first");
+      open.giveUpNanos = nowNanos + startNanos();
+      return;
+    }
     if (open.firstCommitIndex == 0) {
       open.firstCommitIndex = Math.max(1, status.commitIndex());
     }
@@ -223,6 +235,16 @@ final class ChangeForwarder {
             open.knownIndex,
             open.request.options().waitsForNewVoters() ? 0 : open.firstCommitIndex,
             /* levelMax= */ 0));
+  }
+
+  /** Returns the new voters that must catch up first, if the change is the removal of a voter. */
+  private static List<String> awaitedVoters(ChangeRequest change, Configuration now) {
+    boolean removesVoter =
+        change.kind() == Kind.REMOVE
+            && now.next().stream().filter(now::votes).anyMatch(change::removes);
+    return removesVoter
+        ? now.next().stream().filter(id -> !now.votes(id)).map(MemberId::text).toList()
+        : List.of();
   }
 
   /** Handles a response, which may be to a request of another class. */

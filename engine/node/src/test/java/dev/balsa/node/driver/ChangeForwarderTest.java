@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Message;
+import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.ChangeOptions;
 import dev.balsa.node.ChangeRequest;
 import dev.balsa.node.ChangeRequest.Kind;
@@ -255,6 +256,75 @@ class ChangeForwarderTest {
       leader.node().received(follower.id(), delayed.getFirst());
       cluster.advance(100);
       assertThat(members(cluster).learners()).containsExactly(4L);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void removalBehindANewVoterTakesEffectOnlyIfItsCallerStillWaits(long seed) {
+    try (SteppedCluster cluster = new SteppedCluster(directory, 3, seed)) {
+      Random random = cluster.random;
+      cluster.leader();
+      Member caller = cluster.member(1 + random.nextInt(3));
+      long kept = caller.id() % 3 + 1;
+      long removed = kept % 3 + 1;
+      assertThat(ended(cluster, request(caller, Kind.ADD_VOTER, 4, AS_ETCD))).isCompleted();
+
+      var patient = request(caller, Kind.REMOVE, removed, PATIENT);
+      var brief =
+          request(caller, Kind.REMOVE, kept, ChangeOptions.within(random.nextInt(100, 9000)));
+      assertThat(rejection(cluster, brief)).hasMessageContaining("members [4] have not caught up");
+      assertThat(patient).isNotDone();
+
+      boolean starts = random.nextBoolean();
+      if (starts) {
+        cluster.join(4);
+      } else {
+        assertThat(ended(cluster, request(caller, Kind.REMOVE, 4, PATIENT))).isCompleted();
+      }
+      assertThat(ended(cluster, patient).join().configuration().voters())
+          .contains(caller.id(), kept)
+          .hasSize(starts ? 3 : 2);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void removingTheNewVoterCancelsAReplacement(long seed) {
+    try (SteppedCluster cluster = new SteppedCluster(directory, 3, seed)) {
+      Random random = cluster.random;
+      cluster.leader();
+      cluster.advance(100);
+      Member caller = cluster.member(1 + random.nextInt(3));
+      Configuration before = members(cluster);
+      var replacement =
+          caller
+              .node()
+              .requestChange(
+                  new ChangeRequest(Kind.REPLACE, 4, "d:4", 1 + random.nextInt(3)), PATIENT);
+      cluster.until(
+          "it has started", () -> caller.node().status().members().configuration().isStaging());
+
+      var removal = request(caller, Kind.REMOVE, 4, random.nextBoolean() ? PATIENT : AS_ETCD);
+      assertThat(ended(cluster, removal).join().configuration()).isEqualTo(before);
+      assertThat(rejection(cluster, replacement)).hasMessageContaining("superseded");
+    }
+  }
+
+  @Test
+  void memberThatIsRejoiningIsRemovedWithItsReplacement() {
+    try (SteppedCluster cluster = new SteppedCluster(directory, 3, 815)) {
+      Member leader = cluster.leader();
+      long lost = cluster.follower().id();
+      long successor = MemberId.successor(lost, cluster.random::nextLong);
+      cluster.advance(100);
+      cluster.kill(lost);
+      var rejoin = leader.node().changeMembers(now -> now.replacing(lost, successor, "d:4"));
+      cluster.advance(100);
+      assertThat(rejoin).isNotDone();
+
+      assertThat(ended(cluster, request(leader, Kind.REMOVE, lost, PATIENT))).isCompleted();
+      assertThat(members(cluster).members()).hasSize(2).doesNotContain(lost, successor);
     }
   }
 }

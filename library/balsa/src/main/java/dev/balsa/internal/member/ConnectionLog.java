@@ -34,6 +34,7 @@ final class ConnectionLog implements NetListener {
   private static final int REMEMBERED_MAX = 100;
 
   private final String self;
+  private final boolean startsOver;
   private final List<NetListener> next;
   private final LongSupplier nanoClock;
   private final Consumer<String> warnings;
@@ -42,13 +43,23 @@ final class ConnectionLog implements NetListener {
   private final LogRateLimiter unidentified = new LogRateLimiter();
   private final LogRateLimiter named = new LogRateLimiter();
 
-  /** Creates a log that forwards events to the listeners in the given order. */
-  ConnectionLog(long self, NetListener... next) {
-    this(self, System::nanoTime, line -> LOG.log(Level.WARNING, line), next);
+  /**
+   * Creates a log that forwards events to the listeners in the given order.
+   *
+   * @param startsOver whether the member rejoins if a peer knows it with another data directory
+   */
+  ConnectionLog(long self, boolean startsOver, NetListener... next) {
+    this(self, startsOver, System::nanoTime, line -> LOG.log(Level.WARNING, line), next);
   }
 
   /** Creates a log with a custom clock and warning sink. */
-  ConnectionLog(long self, LongSupplier nanoClock, Consumer<String> warnings, NetListener... next) {
+  ConnectionLog(
+      long self,
+      boolean startsOver,
+      LongSupplier nanoClock,
+      Consumer<String> warnings,
+      NetListener... next) {
+    this.startsOver = startsOver;
     this.nanoClock = nanoClock;
     this.warnings = warnings;
     this.self = MemberId.text(self);
@@ -105,6 +116,10 @@ final class ConnectionLog implements NetListener {
       // This happens in every restore, and must not use up the rate limit for real rejections.
       return;
     }
+    if (startsOver && rejected.byPeer() && rejected.reason().indicatesPreviousDirectory()) {
+      // The peer advises a rejoin, which needs no operator and is logged when it begins.
+      return;
+    }
     String key = key(rejected.direction(), rejected.member(), rejected.remote());
     if (rejected.text().equals(rejections.get(key))) {
       return;
@@ -126,9 +141,7 @@ final class ConnectionLog implements NetListener {
 
   private String text(Rejected rejected) {
     String other =
-        (rejected.member() == 0
-                ? "an unidentified peer"
-                : "member " + MemberId.text(rejected.member()))
+        peer(rejected)
             + (rejected.remote() == null ? "" : " at " + HostPort.format(rejected.remote()));
     String who =
         rejected.byPeer()
@@ -143,5 +156,15 @@ final class ConnectionLog implements NetListener {
     }
     // The reason can quote names that the remote side chose.
     return who + ": " + rejected.text().replaceAll("\\p{Cc}", "?");
+  }
+
+  private static String peer(Rejected rejected) {
+    if (rejected.reason() == RejectionReason.WRONG_CLUSTER) {
+      // In this cluster, its number denotes a different member.
+      return "a member of another cluster";
+    }
+    return rejected.member() == 0
+        ? "an unidentified peer"
+        : "member " + MemberId.text(rejected.member());
   }
 }

@@ -81,15 +81,16 @@ public record MemberAssembly(
       observers.add(memberLog);
       observers.add(new ConfigurationLog(opened.initial(cluster), log.recovered()));
       cluster.observers().forEach(observing -> observers.add(observing.of(log)));
-      boolean mayStartOver = cluster.part().rejoins() || cluster.part().joins();
-      PeerStore keeper = new PeerStore(directory, mayStartOver && opened.isBlank());
+      boolean startsOver = opened.isBlank() && (cluster.part().rejoins() || cluster.part().joins());
+      PeerStore keeper = new PeerStore(directory, startsOver);
       rollback.add(keeper);
       ReplacementHandler replacementHandler =
           new ReplacementHandler(cluster.memberSettings().consensus());
       TcpTransport transport =
           TcpTransport.of(
               netSettings(cluster, directory.identity(), bind).withKnown(directory.knownPeers()),
-              new ConnectionLog(logged, keeper, replacementHandler, cluster.network().listener()));
+              new ConnectionLog(
+                  logged, startsOver, keeper, replacementHandler, cluster.network().listener()));
       rollback.add(transport);
       opened.configurations(cluster).forEach(transport::members);
       if (cluster.part().rejoins() && (opened.isBlank() || directory.identity().formedId() == 0)) {

@@ -15,13 +15,15 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the rate limiting of log lines for rejected connections, with a fake clock. */
 class ConnectionLogTest {
   private final List<String> lines = new ArrayList<>();
   private long nowNanos = 42;
 
-  private final ConnectionLog log = new ConnectionLog(1, () -> nowNanos, lines::add);
+  private final ConnectionLog log =
+      new ConnectionLog(1, /* startsOver= */ false, () -> nowNanos, lines::add);
 
   private void reject(Direction direction, long member, String text) {
     InetSocketAddress remote = new InetSocketAddress("10.0.0.9", 1 + lines.size());
@@ -81,5 +83,29 @@ class ConnectionLogTest {
     reject(Direction.OUTBOUND, 2, "another cluster");
     reject(Direction.OUTBOUND, 3, "another cluster");
     assertThat(lines).hasSize(4);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void onlyARejectionThatStartsARejoinIsNotLogged(boolean startsOver, boolean byPeer) {
+    for (RejectionReason reason : RejectionReason.values()) {
+      List<NetEvent> forwarded = new ArrayList<>();
+      Rejected rejected = new Rejected(Direction.OUTBOUND, byPeer, 2, null, reason, "advice");
+      new ConnectionLog(1, startsOver, () -> nowNanos, lines::add, forwarded::add).on(rejected);
+      boolean rejoins = startsOver && byPeer && reason.indicatesPreviousDirectory();
+      assertThat(Rounds.drain(lines)).as("%s", reason).hasSize(rejoins ? 0 : 1);
+      assertThat(forwarded).containsExactly(rejected);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void memberOfAnotherClusterIsIdentifiedByItsAddress(Direction direction) {
+    InetSocketAddress remote = new InetSocketAddress("10.0.0.9", 2380);
+    boolean byPeer = direction == Direction.OUTBOUND;
+    log.on(new Rejected(direction, byPeer, 2, remote, RejectionReason.WRONG_CLUSTER, "mismatch"));
+    assertThat(lines.getFirst())
+        .contains("another cluster at 10.0.0.9:2380")
+        .doesNotContain("member 2");
   }
 }
