@@ -178,8 +178,8 @@ final class MutantsOfTests {
                   STRUCTURES + "requests/TransactionRequests.java",
                   "conditions.add(Compare.absent(request.key()));",
                   "conditions.remove(null);"),
-              "testing/testkit/src/test/java/dev/balsa/testkit/StructuresTest.java",
-              "transactionRetriesIfAbsentKeyWasCreated"),
+              "testing/testkit/src/test/java/dev/balsa/testkit/recipes/StructuresModelTest.java",
+              "overtakenTransactionEqualsOneThatStartsLater"),
           new Tested(
               usual(
                   "U14",
@@ -187,8 +187,8 @@ final class MutantsOfTests {
                   STRUCTURES + "requests/TransactionRequests.java",
                   "conditions.add(unchanged);",
                   "conditions.remove(null);"),
-              "testing/testkit/src/test/java/dev/balsa/testkit/StructuresTest.java",
-              "transactionRetriesIfReadKeyChanged"),
+              "testing/testkit/src/test/java/dev/balsa/testkit/recipes/StructuresModelTest.java",
+              "overtakenTransactionEqualsOneThatStartsLater"),
           new Tested(
               usual(
                   "U15",
