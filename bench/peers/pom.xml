@@ -8,7 +8,7 @@
 
   <groupId>dev.balsa.peers</groupId>
   <artifactId>peers</artifactId>
-  <version>1.0.0-rc.1</version>
+  <version>1.0.0-rc.2</version>
   <packaging>pom</packaging>
 
   <modules>

@@ -16,7 +16,7 @@
       <dependency>
         <groupId>dev.balsa</groupId>
         <artifactId>balsa-bom</artifactId>
-        <version>1.0.0-rc.1</version>
+        <version>1.0.0-rc.2</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

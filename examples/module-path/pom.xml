@@ -15,7 +15,7 @@
     <dependency>
       <groupId>dev.balsa</groupId>
       <artifactId>balsa</artifactId>
-      <version>1.0.0-rc.1</version>
+      <version>1.0.0-rc.2</version>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -12,7 +12,7 @@
 
   <properties>
     <java.version>21</java.version>
-    <balsa.version>1.0.0-rc.1</balsa.version>
+    <balsa.version>1.0.0-rc.2</balsa.version>
   </properties>
 
   <dependencies>

@@ -7,7 +7,7 @@
 
   <groupId>dev.balsa</groupId>
   <artifactId>balsa-bom</artifactId>
-  <version>1.0.0-rc.1</version>
+  <version>1.0.0-rc.2</version>
   <packaging>pom</packaging>
 
   <name>Balsa versions</name>
