@@ -1,5 +1,6 @@
 package dev.balsa.simulator.invariants;
 
+import dev.balsa.core.Check;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Entry;
@@ -37,7 +38,7 @@ public final class InvariantChecker {
   private final Property[] hearing;
   private final Property[] responded;
   private final Property[] asking;
-  private final Property[] turned;
+  private final Property[] afterTurn;
   private final Property[] changed;
   private final Property[] appending;
   private final Property[] voting;
@@ -91,7 +92,7 @@ public final class InvariantChecker {
     this.hearing = which(all, "hearing");
     this.responded = which(all, "responded");
     this.asking = which(all, "asking");
-    this.turned = which(all, "turned");
+    this.afterTurn = which(all, "afterTurn");
     this.changed = which(all, "changed");
     this.appending = which(all, "appending");
     this.voting = which(all, "voting");
@@ -111,6 +112,8 @@ public final class InvariantChecker {
 
   /** Returns the properties that override the given callback; the others need not be called. */
   private static Property[] which(List<Property> all, String method) {
+    // A name that a renaming has missed would silently disable its checks.
+    Check.that(OWN_METHODS.get(Property.class).contains(method), "Property has no " + method);
     return all.stream()
         .filter(each -> OWN_METHODS.get(each.getClass()).contains(method))
         .toArray(Property[]::new);
@@ -236,7 +239,7 @@ public final class InvariantChecker {
       }
     }
     happened(member, effects);
-    for (Property property : turned) {
+    for (Property property : afterTurn) {
       property.afterTurn(member, nowNanos, effects);
     }
   }
