@@ -79,6 +79,8 @@
     <tier.system>off</tier.system>
     <tier.browser>off</tier.browser>
     <tier.faults>off</tier.faults>
+    <!-- A @CampaignOnly method also has the tier of its class. -->
+    <excludedGroups>campaign</excludedGroups>
     <balsa.effort>quick</balsa.effort>
     <!-- Skips balsa.jar, bench.jar and the page, which no test reads. -->
     <skipPrograms>false</skipPrograms>
@@ -633,6 +635,7 @@
       </activation>
       <properties>
         <tier.quick>none() | any()</tier.quick>
+        <excludedGroups>off</excludedGroups>
         <forkCount.bottleneck>1</forkCount.bottleneck>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>

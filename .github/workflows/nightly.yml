@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        arguments: ['--minutes 120', 'faults commands threads rounds recipes code explorer mutants']
+        arguments: ['--minutes 120', 'faults commands contract threads rounds recipes code explorer mutants']
     steps:
       - uses: actions/checkout@v7
         with:

@@ -31,6 +31,9 @@ class HandOverTest {
       members.stop(members.leader());
       assertThat(members.all())
           .anyMatch(member -> member.status().role() == MemberStatus.Role.LEADER);
+
+      // Otherwise, the last member might transfer to one whose end it has not noticed yet.
+      members.all().forEach(member -> member.raftNode().shutdown());
     }
   }
 

@@ -15,6 +15,7 @@ import dev.balsa.recipes.DistributedSet;
 import dev.balsa.recipes.MapPage;
 import dev.balsa.recipes.NearCache;
 import dev.balsa.recipes.Transaction;
+import dev.balsa.testing.CampaignOnly;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,6 +88,7 @@ interface LargeDataContract extends Deployment {
   }
 
   @Test
+  @CampaignOnly
   default void largeSet() {
     DistributedSet<Integer> set = first().set(newName(), padded(60_000));
     List<Integer> elements = IntStream.range(0, 570).boxed().toList();
@@ -121,6 +123,7 @@ interface LargeDataContract extends Deployment {
   }
 
   @Test
+  @CampaignOnly
   default void largeQueue() throws Exception {
     DistributedQueue<Integer> queue = first().queue(newName(), MEGABYTE);
     NUMBERS.forEach(queue::put);
