@@ -264,7 +264,8 @@ final class GrpcStream implements StreamListener {
       messageBytes += count;
     }
     if (messageBytes < messageLength) {
-      if (wait == Wait.NOTHING && COPIES * (long) messageLength > RequestMemory.SMALL_BYTES) {
+      // Even a short message holds much memory if it is compressed.
+      if (wait == Wait.NOTHING && memory.isLarge()) {
         waitFor(Wait.CLIENT);
         connection.allow(http2, messageLength);
       }

@@ -64,6 +64,11 @@ final class RequestMemory {
     }
   }
 
+  /** Returns whether the request needs more memory than the charge for its call covers. */
+  boolean isLarge() {
+    return bytes > SMALL_BYTES;
+  }
+
   /** Returns what was reserved beyond the given size. */
   void shrink(long newBytes) {
     bytes = Math.min(bytes, newBytes);

@@ -106,6 +106,13 @@ class ReusedConnectionTest {
     run(seed, 60, /* timesOut= */ seed % 2 == 0);
   }
 
+  /** Unfinished compressed messages held the memory for which the server had stopped reading. */
+  @FaultsTest
+  @Test
+  void previouslyFailingSeedPasses() throws Exception {
+    manyEpisodesLeaveNoTrace(666_722_664);
+  }
+
   /** If the server times out, any request may fail, so no large one is expected to succeed. */
   private void run(long seed, int episodes, boolean timesOut) throws Exception {
     random.setSeed(seed);
