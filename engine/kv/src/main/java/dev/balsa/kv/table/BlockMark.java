@@ -27,6 +27,9 @@ public record BlockMark(Bytes label, Pointer block) {
   private static final int BYTES_MAX = LENGTH_OFFSET + 1 + Byte.MAX_VALUE;
   private static final int WINDOW_BYTES = 16 << 10;
 
+  /** The unit in which the operating system fails to read a file that has a bad sector. */
+  private static final int PAGE_BYTES = 4096;
+
   /** Bytes that may be damaged or incomplete. */
   public interface Source {
     /** Fills a buffer from a position, or as far as the bytes can be read. */
@@ -58,7 +61,9 @@ public record BlockMark(Bytes label, Pointer block) {
     for (long start = 0, at = 0; start < sizeBytes; start = at) {
       source.read(start, window.clear());
       window.flip();
-      while (at < start + WINDOW_BYTES) {
+      // A short read may have ended at an unreadable page, which intact marks can follow.
+      long nextPage = ((start + window.limit()) / PAGE_BYTES + 1) * PAGE_BYTES;
+      while (at < Math.min(start + WINDOW_BYTES, nextPage)) {
         BlockMark mark = decode(window, (int) (at - start), start, fileId);
         if (mark != null) {
           visitor.accept(mark);
