@@ -8,7 +8,10 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.BalsaStartException.Kind;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.directory.DataDirectoryException;
+import dev.balsa.log.directory.DataDirectoryException.Problem;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.segments.SegmentedLog;
 import java.io.IOException;
@@ -50,13 +53,32 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
             ("Member %s is rejoining its cluster with an empty directory. This takes about ten "
                     + "election timeouts, during which the other members reject it, and needs no "
                     + "action. Until then, its previous data is in %s. The cause: %s")
-                .formatted(member, previous, lost.getMessage()));
+                .formatted(member, previous, cause(lost)));
       } catch (IOException e) {
         lost.addSuppressed(e);
         throw lost;
       }
       return open(cluster, member);
     }
+  }
+
+  /** Describes a loss of data. Its own message advises a rejoin, which is already under way. */
+  private static String cause(BalsaStartException lost) {
+    if (lost.getCause() instanceof CorruptLogException log) {
+      return "its log is corrupt: %s at byte %s, starting at entry %s: %s"
+          .formatted(log.file(), log.offset(), log.index(), log.why());
+    }
+    if (!(lost.getCause() instanceof DataDirectoryException unusable)) {
+      return String.valueOf(lost.getMessage());
+    }
+    return switch (unusable.problem()) {
+      case Problem.Fenced fenced -> "its directory was " + fenced.fencedDirectory().reason();
+      case Problem.Corrupt corrupt ->
+          "its identity is corrupt: " + corrupt.file() + " " + corrupt.reason();
+      case Problem.IdentityMissing ignored -> "its identity files are missing";
+      case Problem.LogMissing ignored -> "its log is missing";
+      default -> String.valueOf(lost.getMessage());
+    };
   }
 
   /** Returns the initial configuration. Only the addresses come from the current member list. */
