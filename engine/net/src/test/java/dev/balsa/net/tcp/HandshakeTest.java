@@ -38,23 +38,17 @@ class HandshakeTest {
 
   @Test
   void rejectsMemberOfAnotherCluster() {
+    String text =
+        "one side belongs to another cluster; check the peer addresses and the data directories"
+            + " of both, and that they first started with the same --initial-cluster and"
+            + " --initial-cluster-token (clusterName() in the library)";
     Identity foreign = new Identity(0xfeed, 2, 0xd02, 1);
     try (Node one = members.node(1).start();
         Node two = new Node(members.settings(foreign)).start()) {
-      assertRejected(
-          one,
-          two,
-          RejectionReason.WRONG_CLUSTER,
-          "expected internal cluster id 000000000000feed, got 00000000000ba15a; one side belongs"
-              + " to another cluster; check the peer addresses and the data directories of both");
-      assertRejected(
-          two,
-          one,
-          RejectionReason.WRONG_CLUSTER,
-          "expected internal cluster id 00000000000ba15a, got 000000000000feed; one side belongs"
-              + " to another cluster; check the peer addresses and the data directories of both");
+      assertRejected(one, two, RejectionReason.WRONG_CLUSTER, text);
+      assertRejected(two, one, RejectionReason.WRONG_CLUSTER, text);
       one.await("the state", node -> node.link(2).state() == PeerConnectionStatus.State.REJECTED);
-      assertThat(one.link(2).lastError()).contains("expected internal cluster id");
+      assertThat(one.link(2).lastError()).contains(text);
     }
   }
 
