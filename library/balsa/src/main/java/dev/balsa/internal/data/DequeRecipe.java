@@ -111,7 +111,7 @@ public final class DequeRecipe<T> implements DistributedDeque<T> {
         if (requests instanceof Requests cluster) {
           boolean isFirst = order == SortOrder.ASCEND;
           var put = new PutSequentialRequest(isFirst ? frontPrefix : prefix, end.value(), isFirst);
-          Retries.putBackIfUnreceived(cluster, value, codec, put);
+          Retries.putBackIfUnreceived(cluster, value, put, /* isLifo= */ true);
         }
         return value;
       }

@@ -1,19 +1,16 @@
 package dev.balsa.internal.locks;
 
-import dev.balsa.codec.Codec;
-import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.backend.Failures;
-import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.AsyncCall;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.UnreceivedResult;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.log.AsyncLogger;
-import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -64,20 +61,17 @@ public final class Retries {
    * Puts a removed element back if it ends up in an asynchronous result that nobody receives.
    *
    * @param put adds the stored bytes, which may have fields that the element's class lacks
+   * @param isLifo whether the put adds at the end from which the element was removed
    */
-  public static <T> void putBackIfUnreceived(
-      Requests requests, T element, Codec<T> codec, PutSequentialRequest put) {
-    var decoded = new WeakReference<>(element);
+  public static void putBackIfUnreceived(
+      Requests requests, Object element, PutSequentialRequest put, boolean isLifo) {
     AsyncCall.onRemoved(
         element,
-        List.of(requests, put.prefix()),
-        found -> {
-          // An equal element that was removed earlier may have had other bytes.
-          Bytes value = decoded.refersTo(found) ? put.value() : KeyHandle.encode(codec, found);
-          var request = new PutSequentialRequest(put.prefix(), value, put.descending());
+        new UnreceivedResult.Source(List.of(requests, put.prefix()), isLifo),
+        () -> {
           while (true) {
             try {
-              requests.write(request, Response.class).await();
+              requests.write(put, Response.class).await();
               return;
             } catch (RejectedException rejected) {
               // A retry after an unknown outcome, unlike a rejection, could duplicate the element.

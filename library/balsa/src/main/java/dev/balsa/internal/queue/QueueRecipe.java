@@ -76,7 +76,7 @@ public final class QueueRecipe<T> implements DistributedQueue<T> {
     }
     T value = KeyHandle.decode(codec, element);
     var put = new PutSequentialRequest(consumer.keys().ready(), element.value());
-    Retries.putBackIfUnreceived(requests.cluster(), value, codec, put);
+    Retries.putBackIfUnreceived(requests.cluster(), value, put, /* isLifo= */ false);
     return value;
   }
 

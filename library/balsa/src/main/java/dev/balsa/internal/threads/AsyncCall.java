@@ -70,11 +70,14 @@ public final class AsyncCall<T extends @Nullable Object> {
   }
 
   /**
-   * Notes that the calling thread has removed an element, in case nobody receives its result.
+   * Records that the calling thread has removed an element from a queue or deque. If the thread
+   * runs an asynchronous call that returns the element after its future was canceled or timed out,
+   * the element is put back. On any other thread, this method does nothing.
    *
-   * @param source identifies the queue or the end of a deque, by equality
+   * @param putBack must not refer to the element, or that could never be garbage collected
    */
-  public static <E> void onRemoved(E element, Object source, UnreceivedResult.PutBack<E> putBack) {
+  public static void onRemoved(
+      Object element, UnreceivedResult.Source source, UnreceivedResult.Step putBack) {
     AsyncCall<?> current = CURRENT.get();
     if (current != null) {
       current.unreceived.onRemoved(element, source, putBack);

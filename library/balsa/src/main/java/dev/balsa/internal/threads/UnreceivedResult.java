@@ -9,20 +9,24 @@ import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.NearCache;
 import dev.balsa.recipes.Registration;
 import dev.balsa.recipes.Subscription;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,84 +36,144 @@ import org.jspecify.annotations.Nullable;
 public final class UnreceivedResult {
   private static final System.Logger LOGGER = AsyncLogger.of(UnreceivedResult.class);
 
-  /** Adds an element to the structure from which it was removed. */
+  /**
+   * For how many removals of one object the order is remembered. A codec may return the same object
+   * every time, such as an enum constant, and the call may consume forever.
+   */
+  private static final int ORDERED_REMOVALS_MAX = 1024;
+
+  /** A step in giving back a result. */
   @FunctionalInterface
-  public interface PutBack<T> {
-    void accept(T element) throws InterruptedException;
+  public interface Step {
+    void run() throws InterruptedException, ReflectiveOperationException;
   }
 
-  /** How many equal elements came from one source, and how to put one of them back. */
-  private record Removals(Object source, long count, PutBack<Object> putBack) {}
-
   /**
-   * The elements that the call has removed, each with its latest source last. The keys are weak,
-   * because the call may consume forever.
+   * A queue or one end of a deque.
+   *
+   * @param id identifies it by equality
+   * @param isLifo whether the element that is put back last will be removed first
    */
-  private final Map<Object, List<Removals>> removed = new WeakHashMap<>();
+  public record Source(Object id, boolean isLifo) {}
 
-  /** The removals that have not been put back, by the elements as they are after the call. */
-  private final Map<Object, List<Removals>> outstanding = new HashMap<>();
+  /** The removals of one object from one source. The object is compared by identity. */
+  private final class Removals extends WeakReference<Object> {
+    final Source source;
+    final Step putBack;
+    final int hash;
 
-  private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** The positions of the latest ones among all removals of the call, counted from 1. */
+    final Deque<Long> positions = new ArrayDeque<>(1);
 
-  @SuppressWarnings("unchecked") // It is applied only to objects that are equal to the element.
-  <T> void onRemoved(T element, Object source, PutBack<T> putBack) {
-    // A put alone would keep an equal earlier key, which may be collected first.
-    List<Removals> earlier = Objects.requireNonNullElse(removed.remove(element), List.of());
-    List<Removals> updated = new ArrayList<>();
-    long count = 1;
-    for (Removals each : earlier) {
-      if (each.source.equals(source)) {
-        count += each.count;
-      } else {
-        updated.add(each);
-      }
+    long count;
+
+    Removals(Object element, Source source, Step putBack) {
+      super(element, collected);
+      this.source = source;
+      this.putBack = putBack;
+      this.hash = System.identityHashCode(element);
     }
-    updated.add(new Removals(source, count, (PutBack<Object>) putBack));
-    removed.put(element, updated);
+
+    long latestPosition() {
+      return positions.isEmpty() ? 0 : positions.getLast();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Removals that && refersTo(that.get()) && source.equals(that.source);
+    }
+
+    @Override
+    public int hashCode() {
+      return hash;
+    }
+  }
+
+  private final Map<Removals, Removals> removed = new LinkedHashMap<>();
+  private final ReferenceQueue<Object> collected = new ReferenceQueue<>();
+  private long position;
+
+  // These are filled after the call, which may modify its elements and so their hash codes.
+  private final Map<Object, List<Removals>> byEquality = new HashMap<>();
+  private final IdentityHashMap<Object, List<Removals>> byIdentity = new IdentityHashMap<>();
+  private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final List<Object> returnedElements = new ArrayList<>();
+  private final List<Step> releases = new ArrayList<>();
+
+  void onRemoved(Object element, Source source, Step putBack) {
+    for (var stale = collected.poll(); stale != null; stale = collected.poll()) {
+      removed.remove((Removals) stale);
+    }
+    Removals removals = removed.computeIfAbsent(new Removals(element, source, putBack), key -> key);
+    position++;
+    removals.count++;
+    removals.positions.addLast(position);
+    if (removals.positions.size() > ORDERED_REMOVALS_MAX) {
+      removals.positions.removeFirst();
+    }
   }
 
   /** Gives back the whole result of the call. */
   void giveBack(@Nullable Object result) {
-    // The call may have modified its elements, and so their hash codes.
-    removed.forEach((element, removals) ->
-        outstanding.computeIfAbsent(element, absent -> new ArrayList<>()).addAll(removals));
-    release(result);
+    for (Removals each : removed.keySet()) {
+      Object element = each.get();
+      if (element != null) {
+        byEquality.computeIfAbsent(element, absent -> new ArrayList<>()).add(each);
+        byIdentity.computeIfAbsent(element, absent -> new ArrayList<>()).add(each);
+      }
+    }
+    attempt(() -> visit(result));
+    // The elements come first, because a lock in the result may guard their queue.
+    putBackElements();
+    releases.forEach(UnreceivedResult::attempt);
   }
 
-  /** Puts an element back at most as often as it was removed, although a result may repeat it. */
-  private void putBack(Object element) throws InterruptedException {
-    List<Removals> removals = Objects.requireNonNull(outstanding.get(element));
-    if (!removals.isEmpty()) {
-      Removals latest = removals.removeLast();
-      if (latest.count > 1) {
-        removals.add(new Removals(latest.source, latest.count - 1, latest.putBack));
+  /** Undoes each removal at most once, although a result may repeat an element. */
+  private void putBackElements() {
+    // A copy must not take the place of an element that is in the result itself.
+    returnedElements.sort(Comparator.comparing(element -> !byIdentity.containsKey(element)));
+    List<Map.Entry<Long, Step>> steps = new ArrayList<>();
+    for (Object element : returnedElements) {
+      byIdentity.getOrDefault(element, byEquality.getOrDefault(element, List.of())).stream()
+          .filter(removals -> removals.count > 0)
+          .max(Comparator.comparingLong(Removals::latestPosition))
+          .ifPresent(removals -> {
+            long latest = removals.latestPosition();
+            steps.add(Map.entry(removals.source.isLifo() ? -latest : latest, removals.putBack));
+            removals.positions.pollLast();
+            removals.count--;
+          });
+    }
+    steps.sort(Map.Entry.comparingByKey());
+    steps.forEach(step -> attempt(step.getValue()));
+  }
+
+  /** Notes that an object must be closed or put back, or else visits its parts. */
+  private void visit(@Nullable Object result) throws ReflectiveOperationException {
+    switch (result) {
+      case null -> {}
+      case Delivery<?> delivery -> releases.add(() -> delivery.redeliverAfter(Duration.ZERO));
+      case Hold hold -> releases.add(hold::close);
+      case Subscription subscription -> releases.add(subscription::close);
+      case Registration<?> registration -> releases.add(registration::close);
+      case LeaderElection election -> releases.add(election::close);
+      case NearCache<?, ?> cache -> releases.add(cache::close);
+      // The parts of a view such as asMap() are in the cluster.
+      case Object own when own.getClass().getName().startsWith("dev.balsa.internal.") -> {}
+      case Object element when !byEquality.isEmpty() && byEquality.containsKey(element) ->
+          returnedElements.add(element);
+      default -> {
+        if (visited.add(result)) {
+          parts(result).forEach(part -> attempt(() -> visit(part)));
+        }
       }
-      latest.putBack.accept(element);
     }
   }
 
-  /** Closes or puts back an object, or else its parts. A failure affects no other part. */
-  private void release(@Nullable Object result) {
+  /** Runs a step and logs its failure, which affects no other step. */
+  private static void attempt(Step step) {
     try {
-      switch (result) {
-        case null -> {}
-        case Delivery<?> delivery -> delivery.redeliverAfter(Duration.ZERO);
-        case Hold hold -> hold.close();
-        case Subscription subscription -> subscription.close();
-        case Registration<?> registration -> registration.close();
-        case LeaderElection election -> election.close();
-        case NearCache<?, ?> cache -> cache.close();
-        // The parts of a view such as asMap() are in the cluster.
-        case Object own when own.getClass().getName().startsWith("dev.balsa.internal.") -> {}
-        case Object element when !outstanding.isEmpty() && outstanding.containsKey(element) ->
-            putBack(element);
-        default -> {
-          if (visited.add(result)) {
-            parts(result).forEach(this::release);
-          }
-        }
-      }
+      step.run();
     } catch (LockLostException lost) {
       // Nothing relied on the hold.
     } catch (UnknownOutcomeException unknown) {

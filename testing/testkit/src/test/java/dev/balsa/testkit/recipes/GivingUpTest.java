@@ -12,8 +12,10 @@ import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.Hold;
+import dev.balsa.testing.Await;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testkit.TestCluster;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -274,6 +276,76 @@ class GivingUpTest {
               .containsExactlyInAnyOrderElementsOf(expected.get(source));
         }
       }
+    }
+  }
+
+  /** All small numbers with one value are the same object, but each large one is a new object. */
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1000})
+  void elementsKeepTheirOrderWhateverTheOrderOfTheResult(long lowest) {
+    var random = new SplittableRandom(Seeds.FIRST);
+    try (TestCluster cluster = start()) {
+      Balsa balsa = cluster.member(1);
+      var deque = balsa.deque("d", Long.class);
+      var queue = balsa.queue("q", Long.class);
+      List<Long> elements = random.longs(30, lowest, lowest + 4).boxed().toList();
+      elements.forEach(deque::addLast);
+      elements.forEach(queue::put);
+      var future =
+          balsa.async(() -> {
+            List<Long> result = new ArrayList<>();
+            for (int i = 0; i < elements.size(); i++) {
+              result.add(queue.take());
+              result.add(
+                  requireNonNull(random.nextBoolean() ? deque.pollFirst() : deque.pollLast()));
+            }
+            Collections.shuffle(result, random);
+            balsa.sleep(ofSeconds(1));
+            return result;
+          });
+      cluster.advance(SETTLE);
+      assertThat(future.cancel(false)).isTrue();
+      cluster.advance(ofSeconds(5));
+      assertThat(deque.size()).isEqualTo(elements.size());
+      elements.forEach(element -> assertThat(deque.pollFirst()).isEqualTo(element));
+      assertThat(List.copyOf(queue.asBlockingQueue())).isEqualTo(elements);
+    }
+  }
+
+  @Test
+  void onlyReturnedElementsArePutBackAfterEqualOnesWereCollected() {
+    var random = new SplittableRandom(Seeds.FIRST);
+    try (TestCluster cluster = start()) {
+      Balsa balsa = cluster.member(1);
+      var queue = balsa.queue("q", NewerOrder.class);
+      List<NewerOrder> expected = new ArrayList<>();
+      List<WeakReference<Order>> dropped = new ArrayList<>();
+      var future =
+          balsa.async(() -> {
+            List<Order> result = new ArrayList<>();
+            for (int i = 0; i < 30; i++) {
+              var stored = new NewerOrder(List.of("note " + random.nextInt(6)), "address " + i);
+              queue.put(stored);
+              result.add(balsa.queue("q", Order.class).take());
+              if (random.nextBoolean()) {
+                expected.add(stored);
+              } else {
+                dropped.add(new WeakReference<>(result.removeLast()));
+              }
+            }
+            balsa.sleep(ofSeconds(4));
+            return result;
+          });
+      cluster.advance(ofSeconds(3));
+      Await.until(
+          "the dropped elements are collected",
+          () -> {
+            System.gc();
+            return dropped.stream().allMatch(order -> order.refersTo(null));
+          });
+      assertThat(future.cancel(false)).isTrue();
+      cluster.advance(ofSeconds(5));
+      assertThat(List.copyOf(queue.asBlockingQueue())).isEqualTo(expected);
     }
   }
 
