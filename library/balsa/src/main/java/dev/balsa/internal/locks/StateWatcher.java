@@ -80,7 +80,8 @@ public final class StateWatcher<E, S> {
     context.lease().requireOpen();
     var follower = new StateWatcher<>(context, range, decoder, states, listener);
     follower.callback.whenEnded(follower.changes::close);
-    // A cache of its own starts with a read, so it has every write that was acknowledged so far.
+    // Each watcher reads the range itself, so its first state includes every write that has been
+    // acknowledged. A KeyCache that it shared with earlier watchers could lag behind those writes.
     follower.changes.load();
     return follower.callback;
   }
