@@ -96,6 +96,9 @@ public interface DistributedQueue<T> {
    * delivered or are delayed. Its removals are at most once, like {@link #take}. Its iterators are
    * weakly consistent and read in pages, and its bulk operations are not atomic.
    *
+   * <p>Making a delayed element available takes a write. A user who may only read the queue sees
+   * such an element once a user who may write has polled the queue or read its view.
+   *
    * @return the view
    */
   BlockingQueue<T> asBlockingQueue();

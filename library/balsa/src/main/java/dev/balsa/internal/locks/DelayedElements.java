@@ -59,7 +59,7 @@ public record DelayedElements(RecipeContext context, QueueKeys keys) {
   }
 
   /**
-   * Moves all elements that are due, unless the store is full.
+   * Moves all elements that are due, unless the store is full or the user may not write.
    *
    * @throws dev.balsa.exception.RequestFailedException if a request fails
    */
@@ -71,8 +71,9 @@ public record DelayedElements(RecipeContext context, QueueKeys keys) {
         mayHaveMore = Retries.until(now, this::moveBatch);
       }
     } catch (RejectedException rejected) {
-      // The caller may be about to free space by removing the other elements.
-      if (rejected.reason() != RejectedException.Reason.NO_SPACE) {
+      // The caller may be about to free space by removing the other elements, or may only read.
+      if (rejected.reason() != RejectedException.Reason.NO_SPACE
+          && rejected.reason() != RejectedException.Reason.PERMISSION_DENIED) {
         throw rejected;
       }
     }

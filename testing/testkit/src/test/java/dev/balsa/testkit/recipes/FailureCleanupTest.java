@@ -163,6 +163,24 @@ class FailureCleanupTest {
     assertThat(other.lock("l").tryAcquire(ofSeconds(5))).isNotNull();
   }
 
+  @Test
+  void userWhoMayOnlyReadSeesQueueWhileDelayedElementIsDue() {
+    DistributedQueue<String> queue = other.queue("q", Codec.utf8());
+    queue.put("ready");
+    queue.put("due", ofSeconds(1));
+    cluster.advance(ofSeconds(5));
+    RecipeContext context = plantedContext();
+    var consumer = new QueueConsumer(context, new QueueKeys(Bytes.utf8("/queue/q/")));
+    var view = new QueueRecipe<>(context.requests(), consumer, Codec.utf8()).asBlockingQueue();
+    areWritesDenied = true;
+    assertThat(view.size()).isEqualTo(1);
+    assertThat(view.peek()).isEqualTo("ready");
+    assertThat(List.copyOf(view)).containsExactly("ready");
+    assertThatThrownBy(view::poll).hasMessageContaining("planted");
+    areWritesDenied = false;
+    assertThat(List.copyOf(view)).containsExactly("ready", "due");
+  }
+
   /** Returns the lock "l" on a backend that exposes its watches and can deny writes. */
   private DistributedLock lockWithFaults() {
     return new LockRecipe(plantedContext(), KeyLayout.lock("l"), LockRecipe.Mode.EXCLUSIVE);
