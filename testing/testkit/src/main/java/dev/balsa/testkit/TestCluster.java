@@ -87,8 +87,14 @@ public final class TestCluster implements AutoCloseable {
       int size, UnaryOperator<MemberConfig> options, Plan plan, @Nullable Consumer<String> trace) {
     this.options = options;
     this.members = new SimulatedMembers(size, options, plan, trace);
-    members.current().forEach(id -> members.machine(id).start());
-    await("all members to start", () -> members.current().allMatch(this::isUp));
+    try {
+      members.current().forEach(id -> members.machine(id).start());
+      await("all members to start", () -> members.current().allMatch(this::isUp));
+    } catch (RuntimeException | Error failure) {
+      // Nobody can close this cluster, and BlockedThreads would interrupt a later test that sleeps.
+      members.scheduler.end();
+      throw failure;
+    }
   }
 
   static int checked(int members) {

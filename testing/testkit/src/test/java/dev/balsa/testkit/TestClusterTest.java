@@ -2,12 +2,14 @@ package dev.balsa.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.BalsaMember;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.recipes.DistributedValue;
+import dev.balsa.testing.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,10 +18,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 @BalsaTest
 class TestClusterTest {
+  @Test
+  void clusterThatFailsToStartStopsWatchingTheThreadOfTheTest() {
+    var earlier = Thread.getAllStackTraces().keySet();
+    Supplier<Boolean> isWatched =
+        () ->
+            Thread.getAllStackTraces().keySet().stream()
+                .anyMatch(
+                    each -> each.getName().equals("balsa-testkit") && !earlier.contains(each));
+    assertThatThrownBy(() ->
+            new TestCluster(
+                1,
+                1,
+                member -> {
+                  if (isWatched.get()) {
+                    throw new IllegalStateException("planted");
+                  }
+                }))
+        .hasStackTraceContaining("planted");
+    Await.until("the watching thread has ended", () -> !isWatched.get());
+  }
+
   @Test
   void valueSurvivesLeaderCrash(TestCluster cluster) {
     int first = cluster.leader();
