@@ -87,7 +87,11 @@ final class DeferredWaiters {
         backend.write(new TxnRequest(deletion.compare(), both, create));
     next.completeWith(written);
     // A full store or an expired lease rejects the creation, which must not affect the deletion.
+    // In an outage, another attempt would only keep the caller waiting for a second timeout.
     return written.exceptionallyCompose(failure ->
-        Failures.convert(failure) instanceof RejectedException ? backend.write(deletion) : written);
+        Failures.convert(failure) instanceof RejectedException rejected
+                && rejected.reason() != RejectedException.Reason.UNAVAILABLE
+            ? backend.write(deletion)
+            : written);
   }
 }

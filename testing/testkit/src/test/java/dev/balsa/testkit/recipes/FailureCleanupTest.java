@@ -61,6 +61,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @BalsaTest(members = 1)
 @SuppressWarnings("LockNotBeforeTry") // The tests omit calls of unlock on purpose.
 class FailureCleanupTest {
+  private static final Duration REQUEST_TIMEOUT = ofSeconds(2);
+
   private final RejectedException denied =
       new RejectedException(RejectedException.Reason.PERMISSION_DENIED, "planted");
 
@@ -68,6 +70,7 @@ class FailureCleanupTest {
   private boolean areWritesDenied;
   private boolean isNextResponseLost;
   private boolean isFull;
+  private boolean isUnavailable;
   private boolean isPasswordWrong;
   private @Nullable KvError grantError;
   private TestCluster cluster;
@@ -181,6 +184,25 @@ class FailureCleanupTest {
     assertThat(List.copyOf(view)).containsExactly("ready", "due");
   }
 
+  @Test
+  void releaseOfBusyLockTakesOneRequestTimeoutDuringOutage() throws Exception {
+    DistributedLock lock = lockWithFaults();
+    Hold first = lock.acquire();
+    var second = client.async(lock::acquire);
+    cluster.advance(ofSeconds(1));
+    first.close();
+    Hold hold = second.join();
+    // So soon after a release, the key of a new waiter is sent with the next release.
+    var third = client.async(lock::acquire);
+    cluster.advance(Duration.ofMillis(1));
+    isUnavailable = true;
+    Duration start = cluster.elapsed();
+    hold.close();
+    assertThat(cluster.elapsed().minus(start)).isCloseTo(REQUEST_TIMEOUT, ofSeconds(1));
+    isUnavailable = false;
+    assertThat(third.join().isHeld()).isTrue();
+  }
+
   /** Returns the lock "l" on a backend that exposes its watches and can deny writes. */
   private DistributedLock lockWithFaults() {
     return new LockRecipe(plantedContext(), KeyLayout.lock("l"), LockRecipe.Mode.EXCLUSIVE);
@@ -208,6 +230,12 @@ class FailureCleanupTest {
                   && method.getName().equals("write")
                   && arguments[0] instanceof TxnRequest) {
                 return CompletableFuture.failedFuture(new KvException(KvError.NO_SPACE));
+              }
+              if (isUnavailable && method.getName().equals("write")) {
+                return client.async(() -> {
+                  client.sleep(REQUEST_TIMEOUT);
+                  throw new RejectedException(RejectedException.Reason.UNAVAILABLE, "planted");
+                });
               }
               if (isNextResponseLost && method.getName().equals("write")) {
                 isNextResponseLost = false;
