@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        arguments: ['--minutes 120', 'faults commands contract threads rounds recipes code explorer mutants']
+        arguments: ['--minutes 120', 'faults commands contract threads rounds recipes guide code', 'explorer mutants']
     steps:
       - uses: actions/checkout@v7
         with:
@@ -41,7 +41,7 @@ jobs:
 
   acceptance:
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
+    timeout-minutes: 360
     # The suites install Debian's binary and source packages as root, create namespaces and start containers.
     container:
       image: debian:bookworm

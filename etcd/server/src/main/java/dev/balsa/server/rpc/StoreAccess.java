@@ -75,7 +75,7 @@ public final class StoreAccess {
    * sequence. Under load the request first waits for its turn, and is dropped if the call ends.
    *
    * @return the encoded response, which is delivered even if the call has already completed
-   * @throws KvException if the request is invalid or exceeds a limit
+   * @throws dev.balsa.kv.requests.KvException if the request is invalid or exceeds a limit
    * @throws ApiException if the request changes keys or leases while this member has a CORRUPT
    *     alarm
    */
@@ -243,7 +243,7 @@ public final class StoreAccess {
    *
    * @return a future that completes on one of the node's threads, possibly with an {@link
    *     ErrorResponse}
-   * @throws KvException if the request is invalid or exceeds a limit
+   * @throws dev.balsa.kv.requests.KvException if the request is invalid or exceeds a limit
    */
   public CompletableFuture<Response> propose(Request request) {
     return proposeTrusted(null, request);
@@ -356,7 +356,7 @@ public final class StoreAccess {
    * Checks a rule, and passes the verdict to {@code then}. Only the cluster's latest state can deny
    * access, because a login or a grant may just have gone through another member.
    *
-   * @param rule throws a {@link KvException} to deny access; may run on another thread
+   * @param rule throws a {@code KvException} to deny access; may run on another thread
    */
   public void access(
       Call call, Caller caller, Consumer<Access> rule, Consumer<AccessDecision> then) {
@@ -367,7 +367,7 @@ public final class StoreAccess {
         call, member.store().view(), view -> AccessDecision.of(view, caller, rule), decide);
   }
 
-  /** Throws a {@link KvException} if a long-running call has lost its permission. */
+  /** Throws a {@code KvException} if a long-running call has lost its permission. */
   public void checkAccess(Call call) {
     call.checkAccess(member.store().view());
   }
