@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /**
- * The same events must give the same effects in every run, both on the JVM and in a browser. The
- * Checkstyle rule {@code portable} covers the keywords that break this.
+ * The same events must give the same effects in every run, both on the JVM and in a browser. {@link
+ * SyntaxTest} covers the keywords that break this.
  */
 @LintTest
 final class PurityTest {

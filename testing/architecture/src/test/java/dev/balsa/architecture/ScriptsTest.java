@@ -10,7 +10,6 @@ import dev.balsa.testing.Prerequisites;
 import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -50,7 +49,7 @@ final class ScriptsTest {
   @Test
   void shellScriptsPassShellCheck() throws Exception {
     List<String> scripts = new ArrayList<>();
-    for (String file : sourceFiles()) {
+    for (String file : Checkout.files()) {
       if (file.endsWith(".sh") || SHELL.matcher(firstLine(file)).matches()) {
         scripts.add(file);
       }
@@ -69,7 +68,7 @@ final class ScriptsTest {
   void everyScriptPrintsHelpWithoutBuilding() throws Exception {
     Path checkout = directory.resolve("checkout");
     List<String> scripts = new ArrayList<>();
-    for (String file : sourceFiles()) {
+    for (String file : Checkout.files()) {
       // Maven answers the wrapper's --help, and only dpkg calls the scripts of the Debian package.
       if (file.equals("mvnw") || file.startsWith("packaging/debian/")) {
         continue;
@@ -144,36 +143,6 @@ final class ScriptsTest {
     Process process = command.redirectOutput(out.toFile()).redirectError(err.toFile()).start();
     process.getOutputStream().close();
     return new Result(process.waitFor(), Files.readString(out), Files.readString(err));
-  }
-
-  /** Returns all files, relative to the root, except for the directories that Git ignores. */
-  private static List<String> sourceFiles() throws IOException {
-    // A source archive has no repository, so Git cannot list them.
-    String ignored =
-        Stream.concat(Stream.of(".git/"), Files.readAllLines(ROOT.resolve(".gitignore")).stream())
-            .filter(line -> line.endsWith("/"))
-            .map(line -> line.replace(".", "\\.").replace("*", "[^/]*"))
-            .map(line -> line.startsWith("/") ? line : ".*/" + line)
-            .collect(Collectors.joining("|"));
-    List<String> files = new ArrayList<>();
-    collect(ROOT, Pattern.compile(ignored), files);
-    return files;
-  }
-
-  private static void collect(Path parent, Pattern ignored, List<String> files) throws IOException {
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(parent)) {
-      for (Path entry : entries) {
-        String name = ROOT.relativize(entry).toString();
-        if (ignored.matcher("/" + name + "/").matches()) {
-          continue;
-        }
-        if (Files.isDirectory(entry)) {
-          collect(entry, ignored, files);
-        } else if (Files.isRegularFile(entry)) {
-          files.add(name);
-        }
-      }
-    }
   }
 
   private static String firstLine(String file) throws IOException {
