@@ -25,6 +25,13 @@
   </dependencies>
 
   <profiles>
+    <!-- The crash points repeat the same code often enough to benefit from the optimizing compiler. -->
+    <profile>
+      <id>faults</id>
+      <properties>
+        <surefire.jvm.args>-XX:TieredStopAtLevel=4</surefire.jvm.args>
+      </properties>
+    </profile>
     <!-- The fuzz targets reuse this module's fixtures. -->
     <profile>
       <id>fixtures</id>

@@ -66,7 +66,9 @@ class LabFaultsTest {
       try (MirrorReader reader = new MirrorReader(layout)) {
         history =
             new FaultRun(cluster, Seeds.FIRST)
-                .workloads(Workload.uniqueWrites(4, 200), Workload.registers(4))
+                .workloads(
+                    Workload.uniqueWrites(4, Effort.choose(60, 60, 200)),
+                    Workload.registers(Effort.choose(2, 2, 4)))
                 .faults(faults)
                 .pace(Duration.ofMillis(400), Duration.ofMillis(250))
                 .onFault(System.out::println)

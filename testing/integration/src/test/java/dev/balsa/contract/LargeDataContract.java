@@ -5,6 +5,7 @@ import static dev.balsa.contract.Deployment.newName;
 import static dev.balsa.exception.RejectedException.Reason.TOO_LARGE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.codec.Codec;
 import dev.balsa.exception.RejectedException;
@@ -16,6 +17,8 @@ import dev.balsa.recipes.MapPage;
 import dev.balsa.recipes.NearCache;
 import dev.balsa.recipes.Transaction;
 import dev.balsa.testing.CampaignOnly;
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.TestConfiguration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,8 +49,16 @@ interface LargeDataContract extends Deployment {
         bytes -> bytes[0] << 7 | bytes[1]);
   }
 
+  /** The JVMs of the tests lack the optimizing compiler, without which encryption is very slow. */
+  private static void leaveTlsToTheCampaign() {
+    assumeTrue(
+        Effort.choose(false, false, true) || !TestConfiguration.CURRENT.tls(),
+        "takes minutes with TLS; run bin/campaign contract");
+  }
+
   @Test
   default void largeMap() {
+    leaveTlsToTheCampaign();
     DistributedMap<Integer, Integer> map = first().map(newName(), padded(2), MEGABYTE);
     NUMBERS.forEach(number -> map.put(number, number));
     assertThat(map.keys()).containsExactlyElementsOf(NUMBERS);
@@ -110,6 +121,7 @@ interface LargeDataContract extends Deployment {
 
   @Test
   default void largeDeque() {
+    leaveTlsToTheCampaign();
     DistributedDeque<Integer> deque = first().deque(newName(), MEGABYTE);
     NUMBERS.forEach(deque::addLast);
     assertRejected(TOO_LARGE, deque::all);

@@ -44,7 +44,7 @@ class SeedsTest {
   /** The faults tier always runs the seeds from 1 to this one, which include the quick tier's. */
   private static final int FIXED_SEEDS = 8;
 
-  private static final int SEEDS = Effort.choose(2, 100, SEEDS_FOR_ALL_MARKS);
+  private static final int SEEDS = Effort.choose(2, 50, SEEDS_FOR_ALL_MARKS);
 
   /** Each batch is a separate test, so that a long run stays within the timeout of a test. */
   private static final int BATCH_SIZE = 50;
