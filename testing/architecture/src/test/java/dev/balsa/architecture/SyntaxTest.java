@@ -162,7 +162,7 @@ final class SyntaxTest {
       } else if (tree != null && runsInBrowser && differsInBrowser(tree)) {
         report(tree, "This code runs in a browser, so avoid catch, threads and floating point.");
       }
-      return super.scan(tree, unused);
+      return super.scan(tree, null);
     }
 
     private void checkLength(BlockTree body) {
