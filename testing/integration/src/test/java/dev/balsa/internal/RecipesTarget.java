@@ -240,7 +240,7 @@ final class RecipesTarget implements FuzzTarget {
     } catch (CodecException | RejectedException | TimeoutException documented) {
       // Checked below.
     } catch (IllegalArgumentException e) {
-      if (!String.valueOf(e.getMessage()).matches(".* has \\d+ (permits|parties), not .*")) {
+      if (!String.valueOf(e.getMessage()).matches(".* has (only 0|\\d+ parties, not .*)")) {
         throw e;
       }
     }
