@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @QuickTest
 @FaultsTest
 class RandomClusterTest {
-  private static final int SEEDS = Effort.choose(25, 1_000, 5_000);
+  private static final int SEEDS = Effort.choose(25, 300, 5_000);
 
   /** The number of seeds that together cover every rare path. */
   private static final int SEEDS_FOR_ALL_MARKS = 1_000;

@@ -5,6 +5,7 @@ import dev.balsa.BalsaMember;
 import dev.balsa.testing.SystemTest;
 import java.net.InetSocketAddress;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** Runs the contracts on two embedded members. */
 @SystemTest
@@ -30,5 +31,12 @@ class EmbeddedMemberTest extends ContractSuite {
   @Override
   public boolean has(Feature feature) {
     return true;
+  }
+
+  /** Overridden so that it also runs outside the campaign. */
+  @Test
+  @Override
+  public void largeDeque() {
+    super.largeDeque();
   }
 }

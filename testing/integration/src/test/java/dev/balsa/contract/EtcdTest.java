@@ -31,4 +31,11 @@ class EtcdTest extends ContractSuite {
         .isInstanceOf(BalsaStartException.class)
         .hasMessageContaining("the server is etcd");
   }
+
+  /** Overridden so that it also runs outside the campaign. */
+  @Test
+  @Override
+  public void largeMap() {
+    super.largeMap();
+  }
 }

@@ -5,7 +5,6 @@ import static dev.balsa.contract.Deployment.newName;
 import static dev.balsa.exception.RejectedException.Reason.TOO_LARGE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.codec.Codec;
 import dev.balsa.exception.RejectedException;
@@ -17,8 +16,6 @@ import dev.balsa.recipes.MapPage;
 import dev.balsa.recipes.NearCache;
 import dev.balsa.recipes.Transaction;
 import dev.balsa.testing.CampaignOnly;
-import dev.balsa.testing.Effort;
-import dev.balsa.testing.TestConfiguration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +28,10 @@ import org.junit.jupiter.api.Test;
 /**
  * Structures that exceed the budget of a read, which stands for the heap: 32 MiB on a client, and
  * 16 MiB on the members of this suite. Values and counters have one key, which always fits.
+ *
+ * <p>With TLS, these tests take minutes, so only the campaign runs them on every backend. The
+ * system tier runs the map on etcd and the deque on members, and {@link LargerThanHeapTest} reads a
+ * map through a member and its client.
  */
 interface LargeDataContract extends Deployment {
   List<Integer> NUMBERS = IntStream.range(0, 35).boxed().toList();
@@ -49,16 +50,9 @@ interface LargeDataContract extends Deployment {
         bytes -> bytes[0] << 7 | bytes[1]);
   }
 
-  /** The JVMs of the tests lack the optimizing compiler, without which encryption is very slow. */
-  private static void leaveTlsToTheCampaign() {
-    assumeTrue(
-        Effort.choose(false, false, true) || !TestConfiguration.CURRENT.tls(),
-        "takes minutes with TLS; run bin/campaign contract");
-  }
-
   @Test
+  @CampaignOnly
   default void largeMap() {
-    leaveTlsToTheCampaign();
     DistributedMap<Integer, Integer> map = first().map(newName(), padded(2), MEGABYTE);
     NUMBERS.forEach(number -> map.put(number, number));
     assertThat(map.keys()).containsExactlyElementsOf(NUMBERS);
@@ -120,8 +114,8 @@ interface LargeDataContract extends Deployment {
   }
 
   @Test
+  @CampaignOnly
   default void largeDeque() {
-    leaveTlsToTheCampaign();
     DistributedDeque<Integer> deque = first().deque(newName(), MEGABYTE);
     NUMBERS.forEach(deque::addLast);
     assertRejected(TOO_LARGE, deque::all);

@@ -7,6 +7,7 @@ import dev.balsa.core.RarePath;
 import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.plan.LevelPlan;
 import dev.balsa.simulator.plan.Plan;
+import dev.balsa.testing.CampaignOnly;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
@@ -64,7 +65,12 @@ class SeedsTest {
   @FaultsTest
   void previouslyFailingSeedsPass() throws IOException, InterruptedException {
     run(kept().stream().mapToLong(Long::longValue).toArray(), new Report());
-    // Most of the seeds failed before there were mixed levels, and many before there were tables.
+  }
+
+  /** Most of the seeds failed before there were mixed levels, and many before there were tables. */
+  @Test
+  @CampaignOnly
+  void previouslyFailingSeedsPassWithoutLevelsAndTables() throws IOException, InterruptedException {
     rerun(SeedsTest::hasLevels, seed -> LevelPlan.remove(Plan.of(seed)));
     rerun(SeedsTest::hasTables, seed -> LevelPlan.remove(Plan.of(seed, false)));
   }

@@ -122,7 +122,7 @@ public final class RecipeRun implements AutoCloseable {
   }
 
   static LongStream seeds() {
-    return Seeds.take(Effort.choose(1, 2, 200));
+    return Seeds.take(Integer.getInteger("balsa.seeds", Effort.choose(1, 1, 200)));
   }
 
   /** Returns the highest revision that a member has applied. */

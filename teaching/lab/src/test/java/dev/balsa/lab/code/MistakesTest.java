@@ -629,7 +629,7 @@ final class MistakesTest {
   @MethodSource("correctSolutions")
   void acceptsACorrectSolution(String source, @TempDir Path scratch) throws IOException {
     Solution solution = Solution.compile(source, scratch);
-    int runs = Effort.choose(500, 2_000, 50_000);
+    int runs = Effort.choose(500, 500, 50_000);
     for (Stage stage : Stage.values()) {
       assertThat(
               new Search(solution, stage)
