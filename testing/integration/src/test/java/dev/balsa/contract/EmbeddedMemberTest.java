@@ -36,6 +36,7 @@ class EmbeddedMemberTest extends ContractSuite {
   /** Overridden so that it also runs outside the campaign. */
   @Test
   @Override
+  @SuppressWarnings("JUnitMethodInvoked") // JUnit runs only this override.
   public void largeDeque() {
     super.largeDeque();
   }

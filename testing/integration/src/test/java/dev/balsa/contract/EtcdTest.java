@@ -35,6 +35,7 @@ class EtcdTest extends ContractSuite {
   /** Overridden so that it also runs outside the campaign. */
   @Test
   @Override
+  @SuppressWarnings("JUnitMethodInvoked") // JUnit runs only this override.
   public void largeMap() {
     super.largeMap();
   }
