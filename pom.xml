@@ -70,6 +70,11 @@
     <errorprone.module.args />
     <surefire.jvm.args />
     <surefire.pages />
+    <!--
+      Options for a JVM that computes for a few minutes. They enable the optimizing compiler, but limit its inlining and loop
+      optimizations: with the defaults, compiling takes a third of such a JVM's CPU time. .ci/run also reads this property.
+    -->
+    <jvm.optimizing>-XX:TieredStopAtLevel=4 -XX:MaxInlineLevel=4 -XX:MaxRecursiveInlineLevel=0 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:LoopOptsCount=5 -XX:LoopUnrollLimit=0</jvm.optimizing>
     <!-- The forkCount of the modules for which nearly all others wait. With a single test JVM, a core would be idle. -->
     <forkCount.bottleneck>2</forkCount.bottleneck>
 

@@ -29,7 +29,7 @@
     <profile>
       <id>faults</id>
       <properties>
-        <surefire.jvm.args>-XX:TieredStopAtLevel=4</surefire.jvm.args>
+        <surefire.jvm.args>${jvm.optimizing}</surefire.jvm.args>
       </properties>
     </profile>
     <!-- The fuzz targets reuse this module's fixtures. -->

@@ -73,7 +73,7 @@
         </property>
       </activation>
       <properties>
-        <surefire.jvm.args>-XX:TieredStopAtLevel=4 -Xms1g -Xmx1g -Xmn600m</surefire.jvm.args>
+        <surefire.jvm.args>${jvm.optimizing} -Xms1g -Xmx1g -Xmn600m</surefire.jvm.args>
       </properties>
     </profile>
     <!--

@@ -51,4 +51,20 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Long runs benefit from the optimizing compiler. Also active with -Pfaults. -->
+    <profile>
+      <id>faults</id>
+      <activation>
+        <property>
+          <name>balsa.effort</name>
+          <value>long</value>
+        </property>
+      </activation>
+      <properties>
+        <surefire.jvm.args>${jvm.optimizing} -Xms512m</surefire.jvm.args>
+      </properties>
+    </profile>
+  </profiles>
 </project>

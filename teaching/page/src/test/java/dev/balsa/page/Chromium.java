@@ -41,9 +41,13 @@ final class Chromium implements AutoCloseable {
   private final BlockingQueue<String> responses = new LinkedBlockingQueue<>();
   private int lastRequestId;
 
-  /** Returns the browser on the path, or skips or fails the test. */
+  /**
+   * Returns the browser on the path, or skips or fails the test. It prefers the headless shell,
+   * which has the same engine but spends no time on the browser's own user interface.
+   */
   static Path program() {
-    return Prerequisites.program("chromium", "chromium-browser", "google-chrome", "chrome");
+    return Prerequisites.program(
+        "chromium-headless-shell", "chromium", "chromium-browser", "google-chrome", "chrome");
   }
 
   /**
