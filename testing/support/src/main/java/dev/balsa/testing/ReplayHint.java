@@ -37,7 +37,8 @@ public final class ReplayHint implements TestWatcher, AfterAllCallback {
 
   private static String text(Class<?> test) {
     String properties =
-        Stream.of("effort", "seed", "tables", "upgraded", "tls", "authentication")
+        Stream.of(
+                "effort", "seed", "test.tables", "test.upgraded", "test.tls", "test.authentication")
             .map(name -> "balsa." + name)
             .filter(name -> System.getProperty(name) != null)
             .map(name -> " -D" + name + "=" + System.getProperty(name))

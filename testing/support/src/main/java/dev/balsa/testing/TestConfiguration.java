@@ -5,8 +5,8 @@ import java.util.List;
 /**
  * The choices in which the clusters of users differ, as drawn from a seed. Any 16 consecutive seeds
  * cover all combinations: seed 1 has none of the choices, and seed 16 has all. The system
- * properties {@code balsa.tables}, {@code balsa.upgraded}, {@code balsa.tls} and {@code
- * balsa.authentication}, if set to {@code true} or {@code false}, override the seed.
+ * properties {@code balsa.test.tables}, {@code balsa.test.upgraded}, {@code balsa.test.tls} and
+ * {@code balsa.test.authentication}, if set to {@code true} or {@code false}, override the seed.
  *
  * @param tables whether the stores are in {@link TinyTables} instead of in memory
  * @param upgraded whether the cluster level is raised to {@code ClusterLevel.TEST}
@@ -21,10 +21,10 @@ public record TestConfiguration(
   /** Returns the configuration of a seed. */
   public static TestConfiguration of(long seed) {
     return new TestConfiguration(
-        choice("balsa.tables", seed, 0),
-        choice("balsa.upgraded", seed, 1),
-        choice("balsa.tls", seed, 2),
-        choice("balsa.authentication", seed, 3));
+        choice("balsa.test.tables", seed, 0),
+        choice("balsa.test.upgraded", seed, 1),
+        choice("balsa.test.tls", seed, 2),
+        choice("balsa.test.authentication", seed, 3));
   }
 
   private static boolean choice(String property, long seed, int bit) {

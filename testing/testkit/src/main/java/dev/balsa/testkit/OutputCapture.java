@@ -19,20 +19,30 @@ import java.util.logging.SimpleFormatter;
  * adapter. The output of all other threads is unaffected.
  */
 final class OutputCapture implements AutoCloseable {
-  private final List<Runnable> restorations = new ArrayList<>();
+  private static final List<Runnable> RESTORATIONS = new ArrayList<>();
+
+  /** Parallel tests share the console, so only the last of them may restore it. */
+  private static int openCaptures;
 
   OutputCapture() {
+    acquire();
+  }
+
+  private static synchronized void acquire() {
+    if (openCaptures++ > 0) {
+      return;
+    }
     AsyncLogger.writeDirectlyIf(() -> ThreadScheduler.output() != null);
     PrintStream out = System.out;
     PrintStream err = System.err;
     System.setOut(new PrintStream(new Lines(out), true, out.charset()));
     System.setErr(new PrintStream(new Lines(err), true, err.charset()));
-    restorations.add(() -> System.setOut(out));
-    restorations.add(() -> System.setErr(err));
+    RESTORATIONS.add(() -> System.setOut(out));
+    RESTORATIONS.add(() -> System.setErr(err));
     for (Handler handler : Logger.getLogger("").getHandlers()) {
       Filter filter = handler.getFilter();
       handler.setFilter(record -> (filter == null || filter.isLoggable(record)) && !divert(record));
-      restorations.add(() -> handler.setFilter(filter));
+      RESTORATIONS.add(() -> handler.setFilter(filter));
     }
   }
 
@@ -48,7 +58,12 @@ final class OutputCapture implements AutoCloseable {
 
   @Override
   public void close() {
-    restorations.forEach(Runnable::run);
+    synchronized (OutputCapture.class) {
+      if (--openCaptures == 0) {
+        RESTORATIONS.forEach(Runnable::run);
+        RESTORATIONS.clear();
+      }
+    }
   }
 
   /** Guarded by the lock of the stream that writes to it. */

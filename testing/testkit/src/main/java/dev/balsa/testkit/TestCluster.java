@@ -91,7 +91,7 @@ public final class TestCluster implements AutoCloseable {
       members.current().forEach(id -> members.machine(id).start());
       await("all members to start", () -> members.current().allMatch(this::isUp));
     } catch (RuntimeException | Error failure) {
-      // Nobody can close this cluster, and BlockedThreads would interrupt a later test that sleeps.
+      // The caller gets no cluster to close, so BlockedThreads would interrupt a later test.
       members.scheduler.end();
       throw failure;
     }
