@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Damages each kind of file of an {@link AgedDirectory} in each way, and compares the salvage with
@@ -92,6 +93,7 @@ class SalvageModelTest {
   @FaultsTest
   @ParameterizedTest
   @MethodSource("seeds")
+  @ValueSource(longs = 3778677822L) // A lost snapshot has replaced uncommitted entries.
   void salvageMatchesTheModel(long seed) throws IOException {
     aged = new AgedDirectory(seed);
     random = new SplittableRandom(~seed);

@@ -81,6 +81,10 @@ final class FinalEntries {
     if (!hasGap) {
       truncateAfter(snapshot.index());
       conflicts = last.index() == snapshot.index() && last.term() != snapshot.term();
+    } else if (!terms.isEmpty() && termAt(lastIndex) != last.term()) {
+      // Only the leader of that snapshot's term is known to have kept its entries. Any others may
+      // have been overwritten, and nothing shows where the committed ones end.
+      truncateAfter(snapshot.index());
     }
   }
 

@@ -88,6 +88,18 @@ public final class ReadableLog {
   }
 
   /**
+   * Returns whether all entries that the snapshot includes can be read from the log. A log that
+   * conflicts with a received snapshot may be long enough, but has other entries (§7).
+   */
+  public boolean coversSnapshot() throws IOException {
+    boolean[] found = {start.index() == 0};
+    readEntries(
+        LogId.ORIGIN,
+        entry -> found[0] |= entry.index() == start.index() && entry.term() == start.term());
+    return found[0];
+  }
+
+  /**
    * Visits the entries in order, up to the first one that is lost. The last ones may be
    * uncommitted.
    *

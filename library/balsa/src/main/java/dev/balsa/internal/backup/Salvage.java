@@ -201,9 +201,7 @@ public record Salvage(
     LogId restore(ReadableLog log, Path source) throws IOException {
       log.readSnapshot(this::restoreIfIntact);
       if (!hasExactState) {
-        long[] reached = {0};
-        log.readEntries(LogId.ORIGIN, entry -> reached[0] = entry.index());
-        if (reached[0] >= log.start().index()) {
+        if (log.coversSnapshot()) {
           machines = out -> {};
           hasExactState = true;
           return LogId.ORIGIN;
