@@ -28,6 +28,9 @@ final class FinalEntries {
   private long lastIndex;
   private long nextIndex;
 
+  /** The last entry that is known to be committed, because some snapshot has included it. */
+  private long commitIndex;
+
   /** Whether the log conflicts with a received snapshot, and has not yet been discarded (§7). */
   private boolean conflicts;
 
@@ -40,6 +43,7 @@ final class FinalEntries {
   private FinalEntries(LogId snapshot) {
     this.snapshot = snapshot;
     this.lastIndex = snapshot.index();
+    this.commitIndex = snapshot.index();
     this.nextIndex = snapshot.index() + 1;
   }
 
@@ -66,11 +70,32 @@ final class FinalEntries {
   private void note(LogItem item) {
     switch (item) {
       case LogItem.Gap ignored -> hasGap = true;
-      case LogItem.SegmentStart segment ->
-          hasGap |= !conflicts && segment.firstIndex() > lastIndex + 1;
-      case LogItem.StartMoved moved when moved.resets() -> restartAt(moved.start());
+      case LogItem.SegmentStart segment -> {
+        noteStart(segment.start(), /* resets= */ false);
+        hasGap |= !conflicts && segment.firstIndex() > lastIndex + 1;
+      }
+      case LogItem.StartMoved moved -> noteStart(moved.start(), moved.resets());
       case LogItem.EntryAppended appended -> append(appended.entry());
       default -> {}
+    }
+  }
+
+  /**
+   * Compares the entries with a start of the log, which is always committed. If they lead to it,
+   * they are committed too (§5.3). If a snapshot has replaced them instead, they may be obsolete.
+   */
+  private void noteStart(LogId start, boolean resets) {
+    long index = Math.min(start.index(), lastIndex);
+    if (index > commitIndex) {
+      if (termAt(index) == start.term()) {
+        commitIndex = index;
+      } else if (resets || index == start.index()) {
+        truncateAfter(commitIndex);
+        hasGap = true;
+      }
+    }
+    if (resets) {
+      restartAt(start);
     }
   }
 
@@ -81,10 +106,6 @@ final class FinalEntries {
     if (!hasGap) {
       truncateAfter(snapshot.index());
       conflicts = last.index() == snapshot.index() && last.term() != snapshot.term();
-    } else if (!terms.isEmpty() && termAt(lastIndex) != last.term()) {
-      // Only the leader of that snapshot's term is known to have kept its entries. Any others may
-      // have been overwritten, and nothing shows where the committed ones end.
-      truncateAfter(snapshot.index());
     }
   }
 
@@ -132,6 +153,7 @@ final class FinalEntries {
   private void truncateAfter(long index) {
     terms.tailMap(index, false).clear();
     lastIndex = index;
+    commitIndex = Math.min(commitIndex, index);
     doubtfulIndex = doubtfulIndex > index ? Long.MAX_VALUE : doubtfulIndex;
   }
 

@@ -47,7 +47,7 @@ class ReadableLogTest {
   @ParameterizedTest
   @MethodSource("snapshots")
   void logCoversOnlyASnapshotOfItsOwnEntries(LogId snapshot) throws IOException {
-    write(snapshot, /* movesStart= */ false);
+    write(List.of(snapshot), /* movesStart= */ false);
 
     assertThat(new ReadableLog(FileDisk.at(path)).coversSnapshot())
         .isEqualTo(snapshot.term() == 1 && snapshot.index() <= ENTRIES.size());
@@ -56,8 +56,7 @@ class ReadableLogTest {
   @ParameterizedTest
   @MethodSource("snapshots")
   void lossOfASnapshotRevivesNoEntryThatItMayHaveOverwritten(LogId snapshot) throws IOException {
-    write(snapshot, /* movesStart= */ true);
-    Files.delete(path.resolve(SnapshotHeader.fileName(snapshot.index(), snapshot.term())));
+    writeAndLose(List.of(snapshot));
 
     List<Entry> read = new ArrayList<>();
     boolean hasGap = new ReadableLog(FileDisk.at(path)).readEntries(LogId.ORIGIN, read::add);
@@ -66,17 +65,39 @@ class ReadableLogTest {
     assertThat(hasGap).isEqualTo(read.size() < snapshot.index());
   }
 
-  private void write(LogId snapshot, boolean movesStart) throws IOException {
+  @ParameterizedTest
+  @MethodSource("snapshots")
+  void entriesThatAnEarlierSnapshotIncludedAreKept(LogId earlier) throws IOException {
+    writeAndLose(List.of(earlier, new LogId(9, 2)));
+
+    List<Entry> read = new ArrayList<>();
+    boolean hasGap = new ReadableLog(FileDisk.at(path)).readEntries(LogId.ORIGIN, read::add);
+
+    long committed = earlier.term() == 1 ? earlier.index() : 0;
+    assertThat(read).isEqualTo(ENTRIES.stream().limit(committed).toList());
+    assertThat(hasGap).isTrue();
+  }
+
+  private void writeAndLose(List<LogId> snapshots) throws IOException {
+    write(snapshots, /* movesStart= */ true);
+    for (LogId last : snapshots) {
+      Files.deleteIfExists(path.resolve(SnapshotHeader.fileName(last.index(), last.term())));
+    }
+  }
+
+  private void write(List<LogId> snapshots, boolean movesStart) throws IOException {
     try (DataDirectory directory =
             DataDirectory.open(path, 1, 1, Bootstrap.of(1, VOTERS.voters()));
         SegmentedLog log = directory.openLog(LogSettings.DEFAULT.withSizes(1 << 16, 1 << 12))) {
       log.append(new HardState(2, HardState.NONE), ENTRIES);
       log.sync();
-      TestSnapshots.write(
-          log, new SnapshotMeta(snapshot.index(), snapshot.term(), VOTERS), "state");
-      if (movesStart) {
-        log.append(null, snapshot, List.of());
-        log.sync();
+      for (LogId snapshot : snapshots) {
+        TestSnapshots.write(
+            log, new SnapshotMeta(snapshot.index(), snapshot.term(), VOTERS), "state");
+        if (movesStart) {
+          log.append(null, snapshot, List.of());
+          log.sync();
+        }
       }
     }
   }
