@@ -36,6 +36,8 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -313,9 +315,14 @@ class SalvageModelTest {
             : pair.valueLength() < aged.blockBytes / 4 ? 2 * aged.blockBytes + 200 : 32;
     String file = new String(aged.files.get(damage.file), ISO_8859_1);
     String tag = pair.value().slice(0, AgedDirectory.TAG_BYTES).utf8();
-    assertThat(file).as("the damaged file has the value of lost %s", pair.key()).contains(tag);
-    int end = file.lastIndexOf(tag) + tag.length();
-    assertThat(damage.hits(file.indexOf(tag) - blockBytes, end + blockBytes))
+    // The 16-byte head of a snapshot's chunk can interrupt a tag.
+    Pattern splitTag = Pattern.compile(String.join("(.{16})?", tag.split("", 0)), Pattern.DOTALL);
+    List<MatchResult> tags = Pattern.compile(tag).matcher(file).results().toList();
+    if (tags.isEmpty() && damage.file.endsWith(".snap")) {
+      tags = splitTag.matcher(file).results().toList();
+    }
+    assertThat(tags).as("the damaged file has the value of lost %s", pair.key()).isNotEmpty();
+    assertThat(damage.hits(tags.getFirst().start() - blockBytes, tags.getLast().end() + blockBytes))
         .as("the value of lost %s is near the damage", pair.key())
         .isTrue();
   }
