@@ -95,7 +95,11 @@ class SalvageModelTest {
   @FaultsTest
   @ParameterizedTest
   @MethodSource("seeds")
-  @ValueSource(longs = 3778677822L) // A lost snapshot has replaced uncommitted entries.
+  @ValueSource(
+      longs = {
+        3778677822L, // A lost snapshot has replaced uncommitted entries.
+        300580 // A table ends within the trailing zeros of a leaf.
+      })
   void salvageMatchesTheModel(long seed) throws IOException {
     aged = new AgedDirectory(seed);
     random = new SplittableRandom(~seed);

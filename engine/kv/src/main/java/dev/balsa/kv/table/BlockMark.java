@@ -99,7 +99,9 @@ public record BlockMark(Bytes label, Pointer block) {
   /** Returns the block, or null if it is damaged. */
   public byte @Nullable [] read(Source source) {
     byte[] bytes = new byte[block.length()];
-    source.read(block.offset(), ByteBuffer.wrap(bytes));
-    return Pointer.crc(Bytes.wrap(bytes)) == block.crc() ? bytes : null;
+    ByteBuffer buffer = ByteBuffer.wrap(bytes);
+    source.read(block.offset(), buffer);
+    // The checksum alone would accept a block that has lost only trailing zeros.
+    return !buffer.hasRemaining() && Pointer.crc(Bytes.wrap(bytes)) == block.crc() ? bytes : null;
   }
 }
