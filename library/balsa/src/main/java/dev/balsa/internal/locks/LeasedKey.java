@@ -58,6 +58,8 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
    */
   private volatile boolean isDeleting;
 
+  private volatile boolean isReleasing;
+
   LeasedKey(KeyCache cache, GrantedLease lease, Bytes key, long token, Signal changed) {
     this.context = cache.context;
     this.cache = cache;
@@ -73,7 +75,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   final void watch() {
     lease.attach(this);
     cache.attach(this);
-    if (!isHeld()) {
+    if (!isOpen()) {
       unwatch();
     } else if (lease.isClosing()) {
       abandon();
@@ -86,7 +88,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
    * @return false if the key is no longer held or the instance is closing
    */
   final boolean grant() {
-    if (lease.addHolder(this) && isHeld()) {
+    if (lease.addHolder(this) && isOpen()) {
       return true;
     }
     abandon();
@@ -132,7 +134,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
 
   /** Reports a loss while the key still exists, and deletes it, because its lease is renewed. */
   final void revoke(String reason) {
-    if (isHeld()) {
+    if (isOpen()) {
       LOGGER.log(System.Logger.Level.WARNING, "releasing " + this + ": " + reason);
       lose(reason);
       Retries.inBackground(context.requests(), lease::isValid, deletion()::await);
@@ -160,6 +162,11 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
 
   @Override
   public final boolean isHeld() {
+    return isOpen() && !isReleasing;
+  }
+
+  /** Returns whether the key has been neither closed nor lost. */
+  final boolean isOpen() {
     if (!lease.isValid()) {
       lose(Objects.requireNonNull(lease.lossReason()));
     }
@@ -172,7 +179,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
    * @throws LockLostException if it is not
    */
   public final void requireHeld() {
-    if (!isHeld()) {
+    if (!isOpen()) {
       throw ended(loss.getNow("it was released by the application"));
     }
   }
@@ -232,6 +239,14 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   }
 
   /**
+   * Makes {@link #isHeld} false. Must precede a request that admits another holder, who may start
+   * long before the response arrives.
+   */
+  final void beginRelease() {
+    isReleasing = true;
+  }
+
+  /**
    * Runs a request that deletes the key on success, and then marks this hold as closed.
    *
    * @return whether the request succeeded
@@ -278,14 +293,14 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
 
   /** Ends the loss actions and waits for a running one, unless the key is still held. */
   public final void closeActionsIfEnded() {
-    if (!isHeld()) {
+    if (!isOpen()) {
       lossActions.close();
     }
   }
 
   /** Like {@link #close}, but returns false instead of throwing. */
   private boolean release() {
-    boolean wasHeld = isHeld();
+    boolean wasHeld = isOpen();
     if (isClosed.getAndSet(true)) {
       return true;
     }
@@ -307,7 +322,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
 
   /** Deletes the key in the background, unless it is already closed or lost. */
   public final void abandon() {
-    if (isHeld() && !isClosed.getAndSet(true)) {
+    if (isOpen() && !isClosed.getAndSet(true)) {
       unwatch();
       // Send from this thread, so that its next attempt is ordered after the deletion.
       var unused =
@@ -336,7 +351,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
         onDeleted();
       }
     } catch (RequestFailedException unanswered) {
-      Retries.inBackground(context.requests(), this::isHeld, put::await);
+      Retries.inBackground(context.requests(), this::isOpen, put::await);
     }
     requireHeld();
   }

@@ -112,7 +112,7 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
     RetriedCode.check();
     NonBlocking.check();
     try {
-      if (isHeld()) {
+      if (isOpen()) {
         delay(BACKOFF_MIN.multipliedBy(1 << Math.clamp(attempt() - 1, 0, BACKOFF_DOUBLINGS_MAX)));
       }
     } catch (RequestFailedException releasedAnyway) {
@@ -127,6 +127,7 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
         timer -> {
           long lease = timer.awaitUninterruptibly();
           TxnRequest request = removal(delayed.addition(element.value(), delay, lease, attempt()));
+          beginRelease();
           try {
             return context.write(request, TxnResponse.class).awaitUninterruptibly().succeeded();
           } catch (RejectedException rejected) {

@@ -34,6 +34,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -156,6 +158,39 @@ class QueueDelaysTest {
     return model.keySet().stream()
         .filter(each -> model.get(each).latest.compareTo(now) <= 0)
         .toList();
+  }
+
+  /** Pauses a consumer at each moment of its release, so that it gets the response late. */
+  @ParameterizedTest
+  @EnumSource(names = {"CLIENT", "ETCD_CLIENT"})
+  void deliveryIsNotHeldOnceAnotherConsumerHasItsElement(Instance instance)
+      throws InterruptedException {
+    Balsa consumer = instance.of(cluster);
+    Balsa other = instance.of(cluster);
+    List<Consumer<Delivery<String>>> releases =
+        List.of(
+            Delivery::close,
+            job -> job.redeliverAfter(ofMillis(1)),
+            job -> job.redeliverAfter(Duration.ZERO));
+    for (Consumer<Delivery<String>> release : releases) {
+      boolean hasResponse = false;
+      for (int millis = 0; !hasResponse; millis++) {
+        consumer.queue("q", String.class).put("job");
+        Delivery<String> first = consumer.queue("q", String.class).receive();
+        var released = consumer.async(Executors.callable(() -> release.accept(first)));
+        cluster.advance(ofMillis(millis));
+        hasResponse = released.isDone();
+        cluster.pause(consumer);
+        DistributedQueue<String> queue = other.queue("q", String.class);
+        Delivery<String> second = queue.receive(LATENESS_MAX);
+        assertThat(second != null && first.isHeld()).as("two holders at %d ms", millis).isFalse();
+        cluster.resume(consumer);
+        (second != null ? second : queue.receive()).done();
+        // The consumer must renew its lease before the next pause.
+        cluster.advance(LATENESS_MAX);
+        assertThat(released).isDone();
+      }
+    }
   }
 
   private long storedKeys() {
