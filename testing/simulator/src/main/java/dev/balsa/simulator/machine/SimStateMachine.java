@@ -16,12 +16,20 @@ final class SimStateMachine {
   /** A member stops applying commands when its memory holds the changes for this many spills. */
   private static final long SPILLS_MAX = 3;
 
+  /** The size that the store assumes for a lease in a snapshot's stream. */
+  private static final long STREAM_BYTES_PER_LEASE = 40;
+
   final Store store;
   final TablePlan tables;
   final Sessions sessions;
   final CorruptedStateMachine corrupted;
   private final World world;
   private final BlockCache cache;
+
+  /** The view that {@link #latest} replaced. After a command, the view that it was applied to. */
+  private StoreView previous;
+
+  private StoreView latest;
 
   SimStateMachine(World world, SimMachine host, SeededRandom tableIds) {
     this.world = world;
@@ -32,6 +40,12 @@ final class SimStateMachine {
     this.store = new Store(settings);
     this.sessions = new Sessions(world.program().apply(host.id(), store));
     this.corrupted = new CorruptedStateMachine(sessions, world.corruption(), host);
+    this.previous = store.view();
+    this.latest = store.view();
+    store.addListener(view -> {
+      previous = latest;
+      latest = view;
+    });
   }
 
   /** Returns the number of blocks and values that the store has read from its tables. */
@@ -58,13 +72,22 @@ final class SimStateMachine {
     model.checkResult(member, entry, result);
     long added =
         model.at(entry.index()).changesInMemory() - model.at(entry.index() - 1).changesInMemory();
-    long before = store.view().changesInMemory() - added;
-    if (added > 0 && store.view().hasTables() && before >= SPILLS_MAX * tables.spillChanges()) {
+    if (added > 0 && requiresPause(previous)) {
       throw new InvariantViolation(
           "memory is bounded",
           "member %d applies entry %d with %d changes in memory"
-              .formatted(member, entry.index(), before));
+              .formatted(member, entry.index(), previous.changesInMemory()));
     }
     return model.at(entry.index());
+  }
+
+  /**
+   * Returns whether a view holds the changes for {@link #SPILLS_MAX} spills. Every snapshot writes
+   * all leases again, so a spill is due only when the changes are also larger than the leases.
+   */
+  private boolean requiresPause(StoreView view) {
+    return view.hasTables()
+        && view.changesInMemory() / SPILLS_MAX >= tables.spillChanges()
+        && view.heapBytes() / SPILLS_MAX > STREAM_BYTES_PER_LEASE * view.leases().size();
   }
 }
