@@ -14,6 +14,18 @@ class BlockMarkTest {
   private static final long FILE_ID = 7;
 
   @ParameterizedTest
+  @ValueSource(ints = {0, 1, 9, 10})
+  void blockOfZerosIsIntactOnlyIfAllOfItIsRead(int readableBytes) {
+    Pointer block = new Pointer(0, 10, Pointer.crc(Bytes.wrap(new byte[10])));
+
+    byte[] read =
+        new BlockMark(Bytes.EMPTY, block)
+            .read((position, into) -> into.put(new byte[readableBytes]));
+
+    assertThat(read != null).isEqualTo(readableBytes == block.length());
+  }
+
+  @ParameterizedTest
   @ValueSource(ints = {0, 1, 3, 4, 9})
   void scanFindsEveryMarkOutsideAnUnreadablePage(int unreadablePage) {
     ByteBuffer file = ByteBuffer.allocate(10 * PAGE_BYTES);
