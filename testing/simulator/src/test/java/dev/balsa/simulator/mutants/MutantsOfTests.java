@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * Bugs that seeds rarely detect, or cannot detect because the code is not simulated. Each has a
- * dedicated test, which was verified to fail with the bug planted.
+ * dedicated test, which {@link DedicatedTestsCanFailTest} runs with the bug planted.
  */
 final class MutantsOfTests {
   private static final String CORE = "engine/core/src/main/java/dev/balsa/core/";
@@ -30,12 +30,24 @@ final class MutantsOfTests {
       return Files.readString(Sources.root().resolve(test)).contains("void " + method + "(");
     }
 
+    String module() {
+      return test.substring(0, test.indexOf("/src/"));
+    }
+
+    String testClass() {
+      return test.substring(test.lastIndexOf('/') + 1, test.length() - ".java".length());
+    }
+
     /** Returns the table row for the page, up to the explorer's column. */
     String row() {
-      String name = test.substring(test.lastIndexOf('/') + 1, test.length() - ".java".length());
       return "| %s | %s | %s | [%s](../../%s) `%s` |"
           .formatted(
-              mutant.id(), MutantsPage.where(mutant), mutant.description(), name, test, method);
+              mutant.id(),
+              MutantsPage.where(mutant),
+              mutant.description(),
+              testClass(),
+              test,
+              method);
     }
   }
 
