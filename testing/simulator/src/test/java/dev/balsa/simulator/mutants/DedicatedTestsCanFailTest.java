@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Named.named;
 
 import dev.balsa.testing.CampaignOnly;
 import dev.balsa.testing.Sources;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * other modules, so Maven runs them in a copy of the sources. {@code -Dbalsa.mutants=U1,U2} selects
  * some of the bugs.
  */
+@SystemTest
 @CampaignOnly
 class DedicatedTestsCanFailTest {
   @TempDir static Path copy;
