@@ -3,6 +3,7 @@ package dev.balsa.cli.backup;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
@@ -43,6 +44,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,6 +59,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  *   <li>An entry or a key is missing only if the damage has hit it or its block.
  * </ul>
  */
+@Execution(CONCURRENT)
 class SalvageModelTest {
   private static final Damage NO_DAMAGE = new Damage("no file", Way.BIT, 0, 0);
 

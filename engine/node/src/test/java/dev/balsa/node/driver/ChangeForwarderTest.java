@@ -1,6 +1,7 @@
 package dev.balsa.node.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Message;
@@ -26,9 +27,11 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Execution(CONCURRENT)
 class ChangeForwarderTest {
   private static final ChangeOptions PATIENT = ChangeOptions.within(50_000);
   private static final ChangeOptions AS_ETCD = new ChangeOptions(50_000, false, members -> {});

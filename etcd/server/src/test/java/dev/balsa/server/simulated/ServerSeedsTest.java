@@ -2,6 +2,7 @@ package dev.balsa.server.simulated;
 
 import static dev.balsa.server.simulated.SimulatedServers.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.server.comparison.RandomRequests;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * checks the history.
  */
 @FaultsTest
+@Execution(CONCURRENT)
 class ServerSeedsTest {
   private static final long FAULTS_NANOS = 6_000 * MILLI;
   private static final long CALL_INTERVAL_NANOS = 12 * MILLI;

@@ -11,6 +11,7 @@ import static dev.balsa.server.transport.RawHttp2.WINDOW_UPDATE;
 import static dev.balsa.server.transport.RawHttp2.header;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
@@ -47,6 +48,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -54,6 +56,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that a connection is as good as new, however its requests have ended. In each episode,
  * drawn requests meet an obstacle. The budget's clock stands still, so it reclaims nothing.
  */
+@Execution(CONCURRENT)
 class ReusedConnectionTest {
   private static final int BUDGET_BYTES = 4 << 20;
   private static final int BODY_BYTES_MAX = 200_000;

@@ -4,6 +4,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static java.util.function.Predicate.not;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.balsa.Balsa;
 import dev.balsa.exception.LockLostException;
@@ -50,6 +51,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.parallel.Execution;
 
 /**
  * Runs the examples of docs/library under random faults, each with the property that its page
@@ -65,6 +67,7 @@ import java.util.stream.IntStream;
   "SameNameButDifferent",
   "ClassCanBeStatic"
 })
+@Execution(CONCURRENT)
 class GuideSeedsTest {
   private static final int SEEDS = 3;
 
