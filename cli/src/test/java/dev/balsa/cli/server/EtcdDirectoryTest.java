@@ -17,6 +17,7 @@ import dev.balsa.log.statefiles.StateDirectory;
 import dev.balsa.server.ExitCode;
 import dev.balsa.server.ServerConfig;
 import dev.balsa.server.migration.EtcdImport;
+import dev.balsa.testing.SystemTest;
 import dev.balsa.testing.filesystem.CrashPoints;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * "used". Its snapshot was restored to "plain" with the default flags, and to "bumped" with a
  * revision bump, as member b of three.
  */
+@SystemTest
 class EtcdDirectoryTest {
   @TempDir Path root;
 

@@ -7,6 +7,7 @@ import dev.balsa.simulator.FailedSeed;
 import dev.balsa.simulator.Report;
 import dev.balsa.simulator.Simulation.Campaign;
 import dev.balsa.simulator.Simulation.Options;
+import dev.balsa.testing.FaultsTest;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.BeforeAll;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Uses seeds 10 and 11 because their runs are short. */
 @SuppressWarnings("NullAway.Init")
+@FaultsTest
 class SimulateCommandTest {
   private static final FailedSeed BROKEN = new FailedSeed(7, "some property", "some detail");
   private static Report report;

@@ -11,6 +11,7 @@ import dev.balsa.server.StaleMember.Cause;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks what every method may return at a member whose state is stale. The expectations are in
  * {@code consistency.txt}, and the two states are described in {@link StaleMember}.
  */
+@SystemTest
 class ConsistencyTest {
   /** See {@code consistency.txt}. */
   enum Level {

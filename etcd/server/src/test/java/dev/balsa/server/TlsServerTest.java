@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the client port with TLS. */
+@SystemTest
 class TlsServerTest {
   @TempDir Path directory;
   private SelfSignedCa ca;
@@ -213,7 +214,6 @@ class TlsServerTest {
   }
 
   @Test
-  @SystemTest
   void reloadsCertificatesWithoutInterruptingClients() throws Exception {
     try (TestServer served = new TestServer();
         ApiServer server = serve(served, false)) {
@@ -270,7 +270,6 @@ class TlsServerTest {
   }
 
   @Test
-  @SystemTest
   void unreadLargeResponsesDoNotBlockWatchOnSameConnection() throws Exception {
     try (GrpcTestServer plain = new GrpcTestServer();
         ApiServer server = serve(plain.served, false);

@@ -13,6 +13,7 @@ import dev.balsa.page.challenge.Move;
 import dev.balsa.playground.Lockstep;
 import dev.balsa.playground.World;
 import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testing.Sources;
 import java.io.IOException;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The tests' class path has the shipped core; links are replayed on the weakened one. */
+@FaultsTest
 final class ChallengesTest {
   private static final List<String> STUDENTS =
       IntStream.range(0, 12).mapToObj(i -> "PES1UG20CS0" + (10 + i)).toList();

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Checks the coverage of the seeds, because digests of idle simulations would prove nothing. */
+@FaultsTest
 final class SeedsTest {
   private static final int ENOUGH = 40;
 
@@ -116,7 +117,6 @@ final class SeedsTest {
   }
 
   @Test
-  @FaultsTest
   void sameSeedGivesSameDigest() {
     for (long seed = SeedResult.FIRST; seed < SeedResult.FIRST + 10; seed++) {
       assertThat(SeedResult.lines()).contains(Digests.line(seed, Digests.play(seed)));

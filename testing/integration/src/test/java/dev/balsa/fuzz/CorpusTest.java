@@ -13,23 +13,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Replays the corpus of every target, or of the one that {@code -Dbalsa.fuzz=NAME} selects. */
+@FaultsTest
 final class CorpusTest {
-  /** These start a server or a cluster, which is too slow for the quick tier. */
-  private static final List<String> SLOW = List.of("client-port", "recipes");
-
   static List<String> targets() throws IOException {
     String selected = System.getProperty("balsa.fuzz");
-    return selected == null
-        ? Corpus.names().stream().filter(name -> !SLOW.contains(name)).toList()
-        : List.of(selected);
-  }
-
-  @Test
-  @FaultsTest
-  void noInputOfASlowTargetFails() throws Exception {
-    for (String name : System.getProperty("balsa.fuzz") == null ? SLOW : List.<String>of()) {
-      theSeedsAreAcceptedAndNoInputFails(name);
-    }
+    return selected == null ? Corpus.names() : List.of(selected);
   }
 
   @ParameterizedTest

@@ -15,6 +15,7 @@ import dev.balsa.log.Sectors;
 import dev.balsa.log.faults.CrashOutcome;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
+import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Injects a disk error at each operation of a run in turn. */
+@FaultsTest
 class DiskFaultTest {
   private static final int SYNCS = 14;
 

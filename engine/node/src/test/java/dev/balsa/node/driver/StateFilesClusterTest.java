@@ -13,6 +13,7 @@ import dev.balsa.node.RepairStatus;
 import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.driver.SteppedCluster.Member;
+import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests catch-up and repair in a cluster whose state has files. */
+@FaultsTest
 class StateFilesClusterTest {
   private static final int CHUNK = 1024;
   private static final SnapshotLimits LIMITS = new SnapshotLimits(8192, 0, CHUNK, 4, 100, 1000);

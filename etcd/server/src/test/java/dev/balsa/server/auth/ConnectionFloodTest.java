@@ -10,6 +10,7 @@ import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TlsSockets;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.TextClient;
+import dev.balsa.testing.SystemTest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that authenticated connections outlast a flood of unauthenticated ones. */
+@SystemTest
 final class ConnectionFloodTest {
   private static final int CONNECTIONS_MAX = 8;
 

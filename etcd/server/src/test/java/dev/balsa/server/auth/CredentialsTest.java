@@ -22,6 +22,7 @@ import dev.balsa.server.TextClient;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.jwt.JsonWebTokens;
 import dev.balsa.server.rpc.ServedMember;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests passwords, both token types, and client certificates. */
+@SystemTest
 final class CredentialsTest {
   private static final Instant NOW = Instant.ofEpochSecond(1_000_000);
   private static final Caller.Signed ANN = new Caller.Signed("ann", 5);

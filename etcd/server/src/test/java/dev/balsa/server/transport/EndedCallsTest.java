@@ -10,6 +10,7 @@ import dev.balsa.server.TextClient;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests that a call is either charged to the memory budget or garbage. */
 @Isolated("counts the objects of the whole JVM")
+@SystemTest
 class EndedCallsTest {
   private static final byte[] CANCEL = {0, 0, 0, 8};
 

@@ -10,6 +10,7 @@ import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.node.sessions.SessionCommand;
 import dev.balsa.node.sessions.SessionLimits;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,6 +135,7 @@ class MirrorsTest {
   }
 
   @Test
+  @SystemTest
   void readerNeverSeesPartialFile() throws Exception {
     AtomicBoolean done = new AtomicBoolean();
     AtomicInteger reads = new AtomicInteger();

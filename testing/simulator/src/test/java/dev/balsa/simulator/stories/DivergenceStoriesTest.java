@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.simulator.DivergenceSteps;
 import dev.balsa.simulator.Scenario;
+import dev.balsa.testing.FaultsTest;
 import org.junit.jupiter.api.Test;
 
 /** Scenarios for divergent state machines. */
+@FaultsTest
 class DivergenceStoriesTest {
   private static final String FOUND = "node stopped after diverging from the majority";
   private static final String UNDECIDED = "states diverged without a known majority";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.node.Counter;
 import dev.balsa.simulator.Scenario;
 import dev.balsa.simulator.coverage.SimPaths;
+import dev.balsa.testing.FaultsTest;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
  * Scenarios in which a leader does not wait for its own disk
  * (docs/design/consensus.md#the-leaders-disk).
  */
+@FaultsTest
 class LeaderDiskStoriesTest {
   /** Holds the leader's next sync, completes three writes meanwhile, and returns the leader. */
   private static long writeAheadOfDisk(Scenario s, double timeouts) {

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.core.Configuration;
 import dev.balsa.simulator.MembershipSteps;
 import dev.balsa.simulator.RejoinSteps;
+import dev.balsa.testing.FaultsTest;
 import org.junit.jupiter.api.Test;
 
 /** Scenarios in which members lose their data and rejoin automatically (docs/server/repair.md). */
+@FaultsTest
 class RejoinStoriesTest {
   /**
    * The approximate time that a leader waits for a change before it accepts another join request.

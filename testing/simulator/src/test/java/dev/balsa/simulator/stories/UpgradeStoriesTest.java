@@ -11,10 +11,12 @@ import dev.balsa.simulator.MembershipSteps;
 import dev.balsa.simulator.Scenario;
 import dev.balsa.simulator.UpgradeSteps;
 import dev.balsa.simulator.coverage.SimPaths;
+import dev.balsa.testing.FaultsTest;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Scenarios for rolling upgrades. */
+@FaultsTest
 class UpgradeStoriesTest {
   @Test
   void membersMoveUpAndBackAndUpBeforeLevelIsRaised() {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.Machine;
 import dev.balsa.codec.TypeToken;
 import dev.balsa.exception.CodecException;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.SeedRun;
 import dev.balsa.testkit.SeedTest;
 import dev.balsa.testkit.TestCluster;
@@ -112,6 +113,7 @@ class MachineResultsTest {
   }
 
   @SeedTest(seeds = 1)
+  @FaultsTest
   void seedRunAcceptsNullAndReportsUnencodableResult(SeedRun run) {
     run.machine(Reciprocal::new).clients(1, random -> -1L).run();
     assertThatThrownBy(run.machine(Reciprocal::new).clients(1, random -> 0L)::run)

@@ -17,6 +17,7 @@ import dev.balsa.recipes.DistributedReadWriteLock;
 import dev.balsa.recipes.DistributedSemaphore;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ParameterizedClass
 @EnumSource(ConcurrencyContractsTest.Access.class)
 @SuppressWarnings("LockNotBeforeTry") // Closing the cluster releases the locks.
+@FaultsTest
 class ConcurrencyContractsTest {
   private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
 

@@ -36,6 +36,7 @@ import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.Registration;
 import dev.balsa.recipes.Subscription;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
@@ -60,6 +61,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What a failure of the cluster or of the application leaves behind ends without intervention. */
 @BalsaTest(members = 1)
 @SuppressWarnings("LockNotBeforeTry") // The tests omit calls of unlock on purpose.
+@FaultsTest
 class FailureCleanupTest {
   private static final Duration REQUEST_TIMEOUT = ofSeconds(2);
 

@@ -14,6 +14,7 @@ import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.Hold;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Seeds;
+import dev.balsa.testing.SystemTest;
 import dev.balsa.testkit.TestCluster;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -178,6 +179,7 @@ class GivingUpTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"member", "client", "etcd"})
+  @SystemTest
   void nothingIsTakenThatNobodyReceives(String kind) throws Exception {
     var random = new SplittableRandom(SEED);
     Set<String> violations = new TreeSet<>();

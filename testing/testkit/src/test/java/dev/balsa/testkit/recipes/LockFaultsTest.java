@@ -23,6 +23,7 @@ import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests each fault that is described in docs/library/recipes/README.md. */
 @BalsaTest
+@FaultsTest
 class LockFaultsTest {
   static int follower(TestCluster cluster) {
     return cluster.leader() % 3 + 1;
