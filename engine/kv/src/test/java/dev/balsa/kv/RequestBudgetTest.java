@@ -23,6 +23,7 @@ import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -115,6 +116,7 @@ class RequestBudgetTest {
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
+  @FaultsTest
   void budgetRejectsRequestOrLeavesResponseUnchanged(long seed) {
     Fixtures.Requests requests = new Fixtures.Requests(seed);
     int rejected = 0;

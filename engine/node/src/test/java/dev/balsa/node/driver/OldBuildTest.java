@@ -15,6 +15,7 @@ import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.node.ListMachine;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.driver.SteppedCluster.Member;
+import dev.balsa.testing.FaultsTest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests members whose build changes while the level is raised. The network rejects no build, so
  * each member must protect itself.
  */
+@FaultsTest
 class OldBuildTest {
   @TempDir Path directory;
 

@@ -12,6 +12,7 @@ import dev.balsa.node.driver.SnapshotContent;
 import dev.balsa.node.driver.SteppedCluster;
 import dev.balsa.node.driver.SteppedCluster.Member;
 import dev.balsa.node.sessions.Sessions;
+import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests snapshots (§7) in manually stepped clusters. */
+@FaultsTest
 public class SnapshotTest {
   /** Takes a snapshot every 4 KiB and retains no log. */
   private static final SnapshotLimits OFTEN = new SnapshotLimits(4096, 0, 1024, 2, 100, 1000);

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.RequestException;
 import dev.balsa.simulator.Scenario;
+import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Scenarios for clients and state machines. */
+@FaultsTest
 class ClientStoriesTest {
   /** Known bug: heartbeat responses were blocked by a busy state machine. */
   @Test

@@ -3,10 +3,12 @@ package dev.balsa.simulator.stories;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.simulator.Scenario;
+import dev.balsa.testing.FaultsTest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Scenarios for elections. */
+@FaultsTest
 class ElectionStoriesTest {
   /** Known bug: a candidate requested votes before its own term and vote were durable. */
   @Test

@@ -6,11 +6,13 @@ import dev.balsa.node.RequestException;
 import dev.balsa.node.sessions.SessionLimits;
 import dev.balsa.simulator.Scenario;
 import dev.balsa.simulator.ScenarioSession;
+import dev.balsa.testing.FaultsTest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Client sessions: each command is applied once (dissertation §6.3). */
+@FaultsTest
 class SessionStoriesTest {
   private static final SessionLimits LIMITS = SessionLimits.DEFAULT.withTimeoutMillis(3000);
 

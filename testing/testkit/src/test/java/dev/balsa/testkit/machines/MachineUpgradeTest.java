@@ -17,6 +17,7 @@ import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 /** Runs two versions of a state machine side by side. */
 @BalsaTest(machines = MachineUpgradeTest.V1.class)
 @SuppressWarnings("SameNameButDifferent") // Versions match their commands by simple name.
+@FaultsTest
 class MachineUpgradeTest {
   static final class V1 implements Machine<V1.Command, Long, Long> {
     sealed interface Command {}

@@ -34,6 +34,7 @@ import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.LeaseGrantResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.recipes.Hold;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.TestCluster;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a client's backend against simulated members, in both modes. */
+@FaultsTest
 class ClientTest {
   private static final Bytes KEY = Bytes.utf8("k");
 

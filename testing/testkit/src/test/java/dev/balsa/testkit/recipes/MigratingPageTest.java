@@ -7,6 +7,7 @@ import dev.balsa.Balsa;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Registration;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** The examples in docs/library/migrating.md. */
 @BalsaTest
+@FaultsTest
 class MigratingPageTest {
   private static final Path SOURCES = Path.of("src/test/java/dev/balsa/testkit/recipes");
 
