@@ -14,6 +14,7 @@ build_etcd_tests() {
 # the start. The file therefore contains the output of --version and the command that the server's launcher ends in. The JVM
 # uses the serial collector, with that collector's AOT cache, and compiles less, which lowers the cost of a start.
 # Like the launcher, it selects a UTF-8 locale, which a duration such as 1µs needs.
+# These options slow down a member under load, so the file runs the launcher itself if USE_LAUNCHER is set.
 write_etcd_wrapper() {
   local marker=--name=probe argument command=()
   local options='-XX:-UseG1GC -XX:+UseSerialGC -XX:-UseCompactObjectHeaders -Xms384m -Xmn128m'
@@ -26,8 +27,12 @@ write_etcd_wrapper() {
   command[0]=$(readlink /proc/$!/exe)
   kill $! && wait $!
   "$server" --version >bin/version || return
-  printf '#!/bin/bash\n[ "$*" != --version ] || exec /bin/cat %q\nLC_ALL=C.UTF-8 exec %s "$@"\n' \
-    "$work/bin/version" "${command[*]@Q}" >bin/etcd
+  cat >bin/etcd <<EOF
+#!/bin/bash
+[ "\$*" != --version ] || exec /bin/cat ${work@Q}/bin/version
+[ -z "\$USE_LAUNCHER" ] || exec ${server@Q} "\$@"
+LC_ALL=C.UTF-8 exec ${command[*]@Q} "\$@"
+EOF
   chmod +x bin/etcd
 }
 
@@ -38,15 +43,15 @@ outcome() {
     END { print (top == "" ? "failed" : skipped && !passed ? "skipped" : top) }' "$1"
 }
 
-# This test hashes 100 passwords and starts hundreds of clients within 40 seconds, which keeps two cores busy even with etcd.
-is_cpu_bound() { [ "$1" = TestCtlV3AuthCertCNWithWithConcurrentOperation ]; }
+# These tests must run etcdctl hundreds of times within 30 or 40 seconds, which keeps two cores busy even with etcd.
+is_cpu_bound() { [[ $1 == TestCtlV3AuthCertCNWithWithConcurrentOperation || $1 == TestEtcdHealthyWithTinySnapshotCatchupEntries ]]; }
 
 # run_etcd_test TEST: the tests use fixed ports and may leave members behind, so each has its own namespaces.
 run_etcd_test() {
   local directory=$work/tests/$1
   # One test looks for the address of the default route, and another needs a short path for a socket.
   local setup='ip link set lo up && ip address add 192.0.2.1 dev lo && ip route add default dev lo && mount -t tmpfs tmpfs /dev/shm'
-  if is_cpu_bound "$1"; then local -x _JAVA_OPTIONS=-XX:TieredStopAtLevel=4; fi # the wrapper disables the optimizing compiler
+  if is_cpu_bound "$1"; then local -x USE_LAUNCHER=yes; fi
   mkdir -p "$directory" &&
     TMPDIR=/dev/shm EXPECT_DEBUG=1 E2E_TEST_MINIMAL=true env -C "$directory" \
       unshare --net --pid --fork --mount-proc --kill-child sh -c "$setup"' && "$@"' sh \
