@@ -65,8 +65,9 @@ class RecipeMutantsTest {
               "a timed-out waiter leaves its key",
               HOLDS + "Acquisition",
               "if ((isGuardSufficient || awaitAdmission(key)) && key.grant()) {",
-              "if (deadline.lengthNanos() <= 2e9 && !isGuardSufficient && !queue.admits(key)) {"
-                  + " own = null; return false; }"
+              "while (!isGuardSufficient && key.isHeld() && !queue.admits(key)) {"
+                  + " if (deadline.hasExpired()) { own = null; return false; }"
+                  + " changed.await(deadline); }"
                   + " if ((isGuardSufficient || awaitAdmission(key)) && key.grant()) {",
               "HoldSeedsTest.lock",
               "every waiter is served"),
@@ -235,6 +236,7 @@ class RecipeMutantsTest {
   @ParameterizedTest
   @MethodSource("bugs")
   void testDetectsBug(Bug bug) throws Exception {
+    Throwable otherFailure = null;
     try (URLClassLoader loader = libraryWith(bug)) {
       for (long seed = 1; seed <= SEEDS_MAX; seed++) {
         try {
@@ -245,10 +247,11 @@ class RecipeMutantsTest {
                 "%s: seed %d of %s violates \"%s\"%n", bug, seed, bug.test, bug.words);
             return;
           }
+          otherFailure = failed.getCause();
         }
       }
     }
-    throw new AssertionError("none of " + SEEDS_MAX + " seeds detected: " + bug);
+    throw new AssertionError("none of " + SEEDS_MAX + " seeds detected: " + bug, otherFailure);
   }
 
   private URLClassLoader libraryWith(Bug bug) throws IOException {
