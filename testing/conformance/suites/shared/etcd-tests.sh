@@ -14,7 +14,8 @@ build_etcd_tests() {
 # the start. The file therefore contains the output of --version and the command that the server's launcher ends in. The JVM
 # uses the serial collector, with that collector's AOT cache, and compiles less, which lowers the cost of a start.
 # Like the launcher, it selects a UTF-8 locale, which a duration such as 1µs needs.
-# These options slow down a member under load, so the file runs the launcher itself if USE_LAUNCHER is set.
+# One test hashes 100 passwords, which needs the optimizing compiler, so its member gets the launcher's own options. The file
+# recognizes that test by its working directory, because the tests filter the environment of their members.
 write_etcd_wrapper() {
   local marker=--name=probe argument command=()
   local options='-XX:-UseG1GC -XX:+UseSerialGC -XX:-UseCompactObjectHeaders -Xms384m -Xmn128m'
@@ -30,7 +31,7 @@ write_etcd_wrapper() {
   cat >bin/etcd <<EOF
 #!/bin/bash
 [ "\$*" != --version ] || exec /bin/cat ${work@Q}/bin/version
-[ -z "\$USE_LAUNCHER" ] || exec ${server@Q} "\$@"
+[[ \$PWD != */TestCtlV3AuthCertCNWithWithConcurrentOperation ]] || exec ${server@Q} "\$@"
 LC_ALL=C.UTF-8 exec ${command[*]@Q} "\$@"
 EOF
   chmod +x bin/etcd
@@ -51,7 +52,6 @@ run_etcd_test() {
   local directory=$work/tests/$1
   # One test looks for the address of the default route, and another needs a short path for a socket.
   local setup='ip link set lo up && ip address add 192.0.2.1 dev lo && ip route add default dev lo && mount -t tmpfs tmpfs /dev/shm'
-  if is_cpu_bound "$1"; then local -x USE_LAUNCHER=yes; fi
   mkdir -p "$directory" &&
     TMPDIR=/dev/shm EXPECT_DEBUG=1 E2E_TEST_MINIMAL=true env -C "$directory" \
       unshare --net --pid --fork --mount-proc --kill-child sh -c "$setup"' && "$@"' sh \
