@@ -15,7 +15,7 @@ build_etcd_tests() {
 # uses the serial collector, with that collector's AOT cache, and compiles less, which lowers the cost of a start.
 # Like the launcher, it selects a UTF-8 locale, which a duration such as 1µs needs.
 # One test hashes 100 passwords, which needs the optimizing compiler, so its member gets the launcher's own options. The file
-# recognizes that test by its working directory, because the tests filter the environment of their members.
+# recognizes that member by its name, because the tests filter the environment of their members.
 write_etcd_wrapper() {
   local marker=--name=probe argument command=()
   local options='-XX:-UseG1GC -XX:+UseSerialGC -XX:-UseCompactObjectHeaders -Xms384m -Xmn128m'
@@ -31,7 +31,7 @@ write_etcd_wrapper() {
   cat >bin/etcd <<EOF
 #!/bin/bash
 [ "\$*" != --version ] || exec /bin/cat ${work@Q}/bin/version
-[[ \$PWD != */TestCtlV3AuthCertCNWithWithConcurrentOperation ]] || exec ${server@Q} "\$@"
+[[ \$* != *--name=TestCtlV3AuthCertCNWithWithConcurrentOperation* ]] || exec ${server@Q} "\$@"
 LC_ALL=C.UTF-8 exec ${command[*]@Q} "\$@"
 EOF
   chmod +x bin/etcd
