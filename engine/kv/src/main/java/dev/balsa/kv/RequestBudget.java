@@ -47,7 +47,7 @@ public final class RequestBudget {
   private static final int REPEATED_SCANS_MAX = 8;
 
   /** The visits for each key of a further overlapping scan; see {@link #startScan}. */
-  private static final int REPEATED_KEY_VISITS = 200;
+  private static final int REPEATED_KEY_VISITS = 700;
 
   /** The memory of a change in the history and in the trees, without its key and value. */
   private static final int CHANGE_BYTES = 400;
