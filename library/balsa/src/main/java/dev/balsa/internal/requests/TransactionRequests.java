@@ -327,7 +327,10 @@ public final class TransactionRequests implements StoreRequests {
     }
     boolean more = isCut || merged.more();
     if (needsStore && !isSingleKey) {
-      conditions.add(nothingNewer(request, more ? merged.kvs().getLast().key() : null));
+      Compare condition = nothingNewer(request, more ? merged.kvs().getLast().key() : null);
+      // Each poll reads a little further than the last, and overlapping ranges are expensive.
+      conditions.removeIf(earlier -> implies(condition, earlier));
+      conditions.add(condition);
     } else if (needsStore && pairs.isEmpty()) {
       conditions.add(Compare.absent(request.key()));
     }
@@ -360,6 +363,19 @@ public final class TransactionRequests implements StoreRequests {
         needsValues(range) ? Compare.Target.MOD : Compare.Target.CREATE,
         revision + 1,
         Bytes.EMPTY);
+  }
+
+  /** Returns whether a result of {@link #nothingNewer} makes another condition redundant. */
+  private static boolean implies(Compare condition, Compare other) {
+    if (other.relation() != condition.relation()
+        || other.target() != condition.target()
+        || other.number() != condition.number()) {
+      return false;
+    }
+    KeyRange keys = condition.keys();
+    Bytes end = other.keys().to();
+    return keys.contains(other.key())
+        && (Objects.equals(end, keys.to()) || (end != null && keys.contains(end)));
   }
 
   private RangeResponse fetch(RangeRequest range) {

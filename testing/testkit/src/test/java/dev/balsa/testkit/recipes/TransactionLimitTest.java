@@ -36,6 +36,25 @@ class TransactionLimitTest {
     }
   }
 
+  /** Each poll reads from its end again, and the store charges much for overlapping ranges. */
+  @Test
+  void pollsWithinTheLimitAreNotRejectedAsTooMuchWork() {
+    int count = 160;
+    try (var cluster = new TestCluster(1, Seeds.FIRST, builder -> builder.maxTxnOps(LIMIT))) {
+      var deque = cluster.member(1).deque("d", Integer.class);
+      IntStream.range(0, count).forEach(deque::addLast);
+      cluster
+          .member(1)
+          .runInTransaction(transaction -> {
+            for (int i = 0; i < count / 2; i++) {
+              assertThat(deque.within(transaction).pollFirst()).isEqualTo(i);
+              assertThat(deque.within(transaction).pollLast()).isEqualTo(count - 1 - i);
+            }
+          });
+      assertThat(deque.size()).isZero();
+    }
+  }
+
   @Test
   void membersWithALowerLimitApplyWhatAnotherHasAccepted() {
     try (var cluster = new TestCluster(3, Seeds.FIRST)) {
