@@ -32,10 +32,14 @@ import org.jspecify.annotations.Nullable;
  * @param compactRevision the compaction revision of the asking member's durable snapshot
  */
 public record ChangeRange(Bytes from, Bytes to, long compactRevision) {
-  /** The entries from the start of the range up to an exclusive end. */
-  record Part(List<Row> rows, Bytes end) {
+  /**
+   * The entries from the start of the range up to an exclusive end.
+   *
+   * @param compactRevision see {@link Table#compactRevision}
+   */
+  record Part(List<Row> rows, Bytes end, long compactRevision) {
     Bytes encode() {
-      ByteWriter out = new ByteWriter(1024).bytes(end).varint(rows.size());
+      ByteWriter out = new ByteWriter(1024).bytes(end).varint(compactRevision).varint(rows.size());
       rows.forEach(
           row -> out.bytes(row.key()).varint(row.weight()).bytes(row.payload()).bytes(row.value()));
       return out.written();
@@ -64,7 +68,9 @@ public record ChangeRange(Bytes from, Bytes to, long compactRevision) {
           range.firstRevision() > history.tablesRevision()
               ? range.fromMemory(history, revision, pairsInMemory, bytesMax)
               : range.fromTables(history, bytesMax);
-      return part == null || part.end.compareTo(range.from) <= 0 ? Bytes.EMPTY : part.encode();
+      return range.isComplete(part) && part.end.compareTo(range.from) > 0
+          ? part.encode()
+          : Bytes.EMPTY;
     } catch (MalformedBytesException | CorruptFileException | DeletedFileException unavailable) {
       return Bytes.EMPTY;
     }
@@ -74,19 +80,14 @@ public record ChangeRange(Bytes from, Bytes to, long compactRevision) {
     return ChangeCodec.revision(Bytes.wrap(Arrays.copyOf(from.toArray(), Long.BYTES)));
   }
 
-  /** Returns a part from data that was compacted at a revision, or null if it may lack versions. */
-  private @Nullable Part ifComplete(Part part, long compactedAt) {
+  /** Returns false if a part may lack versions that the asking member needs. */
+  private boolean isComplete(Part part) {
     boolean isSingle = to.equals(Bytes.wrap(Arrays.copyOf(from.toArray(), from.length() + 1)));
-    return compactedAt <= compactRevision
-            || compactedAt < firstRevision()
-            || (isSingle && !part.rows.isEmpty())
-        ? part
-        : null;
+    return part.compactRevision <= compactRevision || (isSingle && !part.rows.isEmpty());
   }
 
-  private @Nullable Part fromMemory(
+  private Part fromMemory(
       History history, long revision, Iterable<KeyValue> pairsInMemory, int bytesMax) {
-
     Stream<Change> versions =
         firstRevision() >= history.compactRevision()
             ? history.stream(firstRevision())
@@ -97,38 +98,45 @@ public record ChangeRange(Bytes from, Bytes to, long compactRevision) {
                 change -> ChangeCodec.address(change.revision(), change.sub()).compareTo(from) < 0)
             .map(ChangeCodec::row)
             .iterator();
-    Part part = collect(() -> rows.hasNext() ? rows.next() : null, revision, bytesMax);
-    return ifComplete(part, history.compactRevision());
+    return collect(
+        () -> rows.hasNext() ? rows.next() : null, revision, history.compactRevision(), bytesMax);
   }
 
-  private @Nullable Part fromTables(History history, int bytesMax) {
+  private Part fromTables(History history, int bytesMax) {
     List<TableSpan> spans = history.tables().from(firstRevision());
     if (spans.isEmpty() || spans.getFirst().first() > firstRevision()) {
       // No version is needed between two tables.
       long last = spans.isEmpty() ? history.tablesRevision() : spans.getFirst().first() - 1;
-      return ifComplete(collect(() -> null, last, bytesMax), history.compactRevision());
+      return collect(() -> null, last, history.compactRevision(), bytesMax);
     }
     Table table = spans.getFirst().table();
-    Part part = collect(new TolerantScan(table, from)::next, table.name().last(), bytesMax);
-    return ifComplete(part, table.compactRevision());
+    return collect(
+        new TolerantScan(table, from)::next,
+        table.name().last(),
+        table.compactRevision(),
+        bytesMax);
   }
 
   private Part collect(
-      Supplier<TolerantScan.@Nullable Item> items, long lastRevision, int bytesMax) {
+      Supplier<TolerantScan.@Nullable Item> items,
+      long lastRevision,
+      long itemsCompactedAt,
+      int bytesMax) {
+    long compactedAt = itemsCompactedAt < firstRevision() ? 0 : itemsCompactedAt;
     Bytes end = min(to, ChangeCodec.address(lastRevision + 1, 0));
     List<Row> rows = new ArrayList<>();
     long bytes = 0;
     for (TolerantScan.Item item = items.get(); item != null; item = items.get()) {
       if (!(item instanceof Row row)) {
-        return new Part(rows, min(end, ((Gap) item).from()));
+        return new Part(rows, min(end, ((Gap) item).from()), compactedAt);
       }
       if (row.key().compareTo(end) >= 0 || bytes >= bytesMax) {
-        return new Part(rows, min(end, row.key()));
+        return new Part(rows, min(end, row.key()), compactedAt);
       }
       rows.add(row);
       bytes += ChangeCodec.entryBytes(row.payload(), row.value().length());
     }
-    return new Part(rows, end);
+    return new Part(rows, end, compactedAt);
   }
 
   private static Bytes min(Bytes one, Bytes other) {
@@ -139,7 +147,7 @@ public record ChangeRange(Bytes from, Bytes to, long compactRevision) {
   @Nullable Part verify(Bytes answer) {
     try {
       ByteReader in = new ByteReader("a part of a table", answer);
-      Part part = new Part(new ArrayList<>(), in.bytes("end"));
+      Part part = new Part(new ArrayList<>(), in.bytes("end"), in.varint("compactRevision"));
       for (long count = in.varint("count"); count > 0; count--) {
         Row row =
             new Row(

@@ -68,7 +68,7 @@ final class TableCopy implements FileJob {
     }
     for (long bytes = 0; bytes < settings.stepBytes(); ) {
       if (index == sources.size()) {
-        writer.finish(compactRevision);
+        writer.finish(copyCompactRevision());
         return false;
       }
       Source source = sources.get(index);
@@ -82,6 +82,20 @@ final class TableCopy implements FileJob {
       }
     }
     return true;
+  }
+
+  /** A copy that omits nothing must remain usable for the repair of a member that lags behind. */
+  private long copyCompactRevision() {
+    long highest = 0;
+    long next = plan.sources.getFirst().span.first();
+    for (Source source : plan.sources) {
+      if (source.marks != null || source.span.first() != next) {
+        return compactRevision;
+      }
+      highest = Math.max(highest, source.span.compactRevision());
+      next = source.span.last() + 1;
+    }
+    return highest;
   }
 
   /** Returns the approximate number of bytes that were read. */

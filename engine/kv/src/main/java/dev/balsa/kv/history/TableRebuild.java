@@ -28,6 +28,10 @@ final class TableRebuild implements FileJob {
   private @Nullable ChangeRange missing;
   private @Nullable Row withoutValue;
   private @Nullable TableWriter writer;
+  private long fetchedCompactRevision;
+
+  /** Whether nothing is known from the damaged table, perhaps not even its footer. */
+  private boolean isAllFetched;
 
   TableRebuild(TableSpan span, long compactRevision, TableSettings settings) {
     this.span = span;
@@ -51,7 +55,10 @@ final class TableRebuild implements FileJob {
     for (long bytes = 0; missing == null && bytes < settings.stepBytes(); ) {
       switch (scan.next()) {
         case null -> {
-          writer.finish(compactRevision);
+          writer.finish(
+              isAllFetched
+                  ? fetchedCompactRevision
+                  : Math.max(fetchedCompactRevision, span.compactRevision()));
           return false;
         }
         case Row row -> {
@@ -60,6 +67,7 @@ final class TableRebuild implements FileJob {
         }
         case Gap gap -> {
           withoutValue = gap.withoutValue();
+          isAllFetched = gap.from().length() == 0 && gap.to() == null;
           lacks(
               gap.from().compareTo(start) < 0 ? start : gap.from(),
               Objects.requireNonNullElse(gap.to(), ChangeCodec.address(span.last() + 1, 0)));
@@ -84,6 +92,9 @@ final class TableRebuild implements FileJob {
     ChangeRange.Part part = range.verify(answer);
     if (part != null) {
       fetched = part.rows().stream().map(this::completed).toList();
+      if (withoutValue == null || fetched.isEmpty()) {
+        fetchedCompactRevision = Math.max(fetchedCompactRevision, part.compactRevision());
+      }
       lacks(part.end(), range.to());
     }
     return part != null;

@@ -38,4 +38,9 @@ record TableSpan(Table table, long first) {
     return table.weight()
         - (from == table.name().first() ? 0 : table.weightBefore(ChangeCodec.address(from, 0)));
   }
+
+  /** Returns {@link Table#compactRevision}, or 0 if that compaction did not reach this span. */
+  long compactRevision() {
+    return table.compactRevision() < first ? 0 : table.compactRevision();
+  }
 }

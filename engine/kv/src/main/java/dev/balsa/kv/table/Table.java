@@ -66,8 +66,9 @@ public final class Table {
   }
 
   /**
-   * Returns the compaction revision of the state for which a change table was written. The table
-   * has every version in its range that a state with this or a later compaction revision needs.
+   * Returns the last compaction revision at which a change table may have lost versions, or 0. The
+   * table has every version in its range that a state with this or a later compaction revision
+   * needs.
    */
   public long compactRevision() {
     return footer().compactRevision();
