@@ -29,6 +29,7 @@ import dev.balsa.kv.responses.TxnResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -327,10 +328,7 @@ public final class TransactionRequests implements StoreRequests {
     }
     boolean more = isCut || merged.more();
     if (needsStore && !isSingleKey) {
-      Compare condition = nothingNewer(request, more ? merged.kvs().getLast().key() : null);
-      // Each poll reads a little further than the last, and overlapping ranges are expensive.
-      conditions.removeIf(earlier -> implies(condition, earlier));
-      conditions.add(condition);
+      addRangeCondition(nothingNewer(request, more ? merged.kvs().getLast().key() : null));
     } else if (needsStore && pairs.isEmpty()) {
       conditions.add(Compare.absent(request.key()));
     }
@@ -365,17 +363,42 @@ public final class TransactionRequests implements StoreRequests {
         Bytes.EMPTY);
   }
 
-  /** Returns whether a result of {@link #nothingNewer} makes another condition redundant. */
-  private static boolean implies(Compare condition, Compare other) {
-    if (other.relation() != condition.relation()
-        || other.target() != condition.target()
-        || other.number() != condition.number()) {
-      return false;
-    }
+  /**
+   * Adds a result of {@link #nothingNewer}, joined with those that it overlaps or continues. The
+   * store charges much for overlapping ranges, and each poll reads the range of the previous one
+   * again.
+   */
+  private void addRangeCondition(Compare condition) {
     KeyRange keys = condition.keys();
-    Bytes end = other.keys().to();
-    return keys.contains(other.key())
-        && (Objects.equals(end, keys.to()) || (end != null && keys.contains(end)));
+    for (Iterator<Compare> others = conditions.iterator(); others.hasNext(); ) {
+      Compare other = others.next();
+      if (other.relation() == condition.relation()
+          && other.target() == condition.target()
+          && other.number() == condition.number()
+          && reaches(keys, other.key())
+          && reaches(other.keys(), keys.from())) {
+        others.remove();
+        keys =
+            new KeyRange(
+                keys.from().compareTo(other.key()) <= 0 ? keys.from() : other.key(),
+                reaches(keys, other.keys().to()) ? keys.to() : other.keys().to());
+      }
+    }
+    Bytes end = Objects.requireNonNullElse(keys.to(), KeyRange.NO_END);
+    conditions.add(
+        new Compare(
+            keys.from(),
+            end,
+            condition.relation(),
+            condition.target(),
+            condition.number(),
+            Bytes.EMPTY));
+  }
+
+  /** Returns whether a range ends at or after a bound, which is null for the end of all keys. */
+  private static boolean reaches(KeyRange keys, @Nullable Bytes bound) {
+    Bytes end = keys.to();
+    return end == null || (bound != null && bound.compareTo(end) <= 0);
   }
 
   private RangeResponse fetch(RangeRequest range) {

@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.balsa.Balsa;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.testing.Seeds;
+import dev.balsa.testkit.Rival;
 import dev.balsa.testkit.TestCluster;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +55,38 @@ class TransactionLimitTest {
             }
           });
       assertThat(deque.size()).isZero();
+    }
+  }
+
+  @Test
+  void overlappingPagesConflictOnlyWithAnEntryWithinThemAndAreNotTooMuchWork() {
+    var random = new Random(Seeds.FIRST);
+    try (var cluster = new TestCluster(1, Seeds.FIRST, builder -> builder.maxTxnOps(LIMIT))) {
+      var map = cluster.member(1).map("m", Integer.class);
+      map.putAll(IntStream.range(100, 500).boxed().collect(toMap(i -> "k" + i, i -> i)));
+      for (int round = 0; round < 30; round++) {
+        int length = round == 0 ? 150 : random.nextInt(1, 60);
+        int[] starts = random.ints(round == 0 ? 60 : 8, 100, 499 - length).toArray();
+        int insertedAfter = random.nextInt(100, 500);
+        String inserted = "k" + insertedAfter + "+";
+        var attempts = new AtomicInteger();
+        cluster
+            .member(1)
+            .runInTransaction(transaction -> {
+              for (int start : starts) {
+                map.within(transaction).pageAfter("k" + start, length);
+              }
+              if (attempts.incrementAndGet() == 1) {
+                Rival.run(() -> map.put(inserted, 0));
+              }
+              map.within(transaction).put("result", 0);
+            });
+        boolean conflicts =
+            IntStream.of(starts)
+                .anyMatch(start -> start <= insertedAfter && insertedAfter < start + length);
+        assertThat(attempts).as("attempts in round %d", round).hasValue(conflicts ? 2 : 1);
+        map.remove(inserted);
+      }
     }
   }
 
