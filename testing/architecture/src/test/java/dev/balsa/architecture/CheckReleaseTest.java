@@ -70,6 +70,26 @@ final class CheckReleaseTest {
   }
 
   @Test
+  void resultIsKeptOnlyIfNoLaterFixCanAffectIt() throws Exception {
+    assertThat(calls("", 0)).hasSize(4);
+    commitFix("first", "acceptance/archive, campaign/seeds, fuzz/wire");
+    commitFix("second", "acceptance/archive, fuzz/wire-other");
+    assertThat(calls("", 0)).containsExactly(CI, SEEDS, FUZZ);
+    commit("engine/core/src/main/A.java", "not listed");
+    commitFix("third", "acceptance/archive");
+    assertThat(calls("", 0)).containsExactly(CI, ARCHIVE, SEEDS, FUZZ);
+  }
+
+  private void commitFix(String code, String unaffectedChecks) throws Exception {
+    commit("engine/core/src/main/A.java", code);
+    assertThat(start("git rev-parse HEAD").waitFor()).isZero();
+    String hash = Files.readString(root.resolve("target/output")).substring(0, 9);
+    String table =
+        "<!-- fixes -->\n| %s | why | %s |\n<!-- /fixes -->\n".formatted(hash, unaffectedChecks);
+    commit(PAGE, Files.readString(root.resolve(PAGE)) + table);
+  }
+
+  @Test
   void interruptedCheckIsStoppedAndResumed() throws Exception {
     write("target/seeds", "echo $$ >target/new; mv target/new target/pid; exec sleep 3600");
     Process script = start("exec " + SCRIPT);
