@@ -3,6 +3,7 @@ package dev.balsa.server.admin;
 import dev.balsa.core.FollowerStatus;
 import dev.balsa.core.HardState;
 import dev.balsa.core.RoleName;
+import dev.balsa.core.Settings;
 import dev.balsa.etcd.rpc.AlarmMember;
 import dev.balsa.etcd.rpc.AlarmRequest;
 import dev.balsa.etcd.rpc.AlarmResponse;
@@ -19,8 +20,8 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.AlarmRequest.Action;
 import dev.balsa.log.AsyncLogger;
-import dev.balsa.log.Daemons;
 import dev.balsa.node.NodeStatus;
+import dev.balsa.node.statefiles.StateFileStats;
 import dev.balsa.server.config.Version;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.rpc.Call;
@@ -41,7 +42,11 @@ public final class MaintenanceService {
       ApiError.of(ApiError.FAILED_PRECONDITION, "etcdserver: bad leader transferee");
 
   private static final int SPACE_POLL_MILLIS = 20;
-  private static final int SPACE_POLLS_MAX = 50;
+
+  /**
+   * How long a defragmentation waits for a step that may never happen. etcdctl allows 5 s in all.
+   */
+  private static final int GRACE_MILLIS = 1_000;
 
   private final ServedMember member;
   private final StoreAccess store;
@@ -85,20 +90,49 @@ public final class MaintenanceService {
     } else {
       // The time to write a snapshot depends on the size of the store.
       call.clearTimeout();
-      call.when(
-          member.node().reclaimSpace().thenCompose(ignored -> awaitSpace(SPACE_POLLS_MAX)),
-          ignored -> call.respond(DefragmentResponse.getDefaultInstance()));
+      // The snapshot should include the operator's compaction, but a member with a full disk may be
+      // unable to catch up until it has space.
+      CompletableFuture<?> caughtUp = store.caughtUp(call);
+      after(call, GRACE_MILLIS, () -> caughtUp.complete(null));
+      call.whenComplete(caughtUp, (result, failure) -> call.run(() -> reclaimSpace(call)));
     }
   }
 
-  /** Gives the log time to delete its files, so that the operator's next write succeeds. */
-  private CompletableFuture<Boolean> awaitSpace(int polls) {
-    if (polls == 0 || !member.node().coreStatus().diskFull()) {
-      return CompletableFuture.completedFuture(true);
+  private void reclaimSpace(Call call) {
+    member.store().requestCleaning();
+    call.when(member.node().reclaimSpace(), index -> awaitSpace(call, Long.MAX_VALUE, 0));
+  }
+
+  /**
+   * Responds when the disk has space, so that the operator's next write succeeds, or when no more
+   * space can be expected. Cleaning shrinks the tables only after the snapshot, and the log then
+   * takes up to two election timeouts to notice.
+   *
+   * @param leastBytes the smallest size that the tables have had since the snapshot
+   * @param idleMillis the time since they reached that size
+   */
+  private void awaitSpace(Call call, long leastBytes, long idleMillis) {
+    Settings consensus = member.node().settings().consensus();
+    Runnable respond = () -> call.respond(DefragmentResponse.getDefaultInstance());
+    if (!member.node().coreStatus().diskFull()) {
+      // The leader learns of the space from the response to its next heartbeat.
+      after(call, 2 * consensus.heartbeatMillis(), respond);
+    } else if (idleMillis > 2L * consensus.electionTimeoutMillis() + GRACE_MILLIS) {
+      respond.run();
+    } else {
+      StateFileStats files = member.node().stateFileStats();
+      long bytes = Math.min(leastBytes, files.sizeBytes() + files.unlistedBytes());
+      long nextIdleMillis = bytes < leastBytes ? 0 : idleMillis + SPACE_POLL_MILLIS;
+      after(call, SPACE_POLL_MILLIS, () -> awaitSpace(call, bytes, nextIdleMillis));
     }
-    return CompletableFuture.supplyAsync(
-            () -> polls - 1, Daemons.after(SPACE_POLL_MILLIS, TimeUnit.MILLISECONDS))
-        .thenCompose(this::awaitSpace);
+  }
+
+  private static void after(Call call, int millis, Runnable step) {
+    // The timer must not keep a canceled call in memory.
+    CompletableFuture<Boolean> due = new CompletableFuture<>();
+    Runnable expire = () -> due.complete(true);
+    var unused = call.executor().schedule(expire, millis, TimeUnit.MILLISECONDS);
+    call.when(due, ignored -> step.run());
   }
 
   private StatusResponse status() {

@@ -9,15 +9,22 @@ import java.util.Queue;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
 
-/** An event loop without a thread or timers. Not thread-safe. */
+/** An event loop without a thread. Not thread-safe. */
 final class SimulatedExecutor extends AbstractEventExecutor {
   private final Executor scheduler;
+  private final ObjLongConsumer<Runnable> timers;
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private boolean running;
 
-  /** Creates a loop that runs all its queued tasks in one task of the scheduler. */
-  SimulatedExecutor(Executor scheduler) {
+  /**
+   * Creates a loop that runs all its queued tasks in one task of the scheduler.
+   *
+   * @param timers runs a task after a delay in nanoseconds, or drops it
+   */
+  SimulatedExecutor(Executor scheduler, ObjLongConsumer<Runnable> timers) {
+    this.timers = timers;
     this.scheduler = scheduler;
   }
 
@@ -37,13 +44,15 @@ final class SimulatedExecutor extends AbstractEventExecutor {
     running = false;
   }
 
-  /** Drops a delayed task, because the services compute their delays from the real clock. */
   @Override
   public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+    Timer timer = new Timer(this);
     if (delay == 0) {
       execute(task);
+    } else {
+      timers.accept(() -> execute(timer.isCancelled() ? () -> {} : task), unit.toNanos(delay));
     }
-    return new Timer(this);
+    return timer;
   }
 
   /** A timer that can only be canceled. */

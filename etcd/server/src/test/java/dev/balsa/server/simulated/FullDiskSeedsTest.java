@@ -1,0 +1,154 @@
+package dev.balsa.server.simulated;
+
+import static dev.balsa.server.simulated.SimulatedServers.MILLI;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+
+import dev.balsa.node.SnapshotLimits;
+import dev.balsa.node.driver.RaftNode;
+import dev.balsa.server.simulated.ClientCall.Request;
+import dev.balsa.simulator.disk.SeededRandom;
+import dev.balsa.simulator.plan.CalmPlan;
+import dev.balsa.simulator.plan.LeadershipPlan;
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.Seeds;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Follows etcd's runbook for NOSPACE as a script does, without a pause between its steps. */
+@FaultsTest
+@Execution(CONCURRENT)
+class FullDiskSeedsTest {
+  /**
+   * The reserve is the rest of a segment, which must have a sector for each step of the runbook.
+   */
+  private static final int SEGMENT_BYTES = 64 << 10;
+
+  private static final SnapshotLimits SNAPSHOTS = new SnapshotLimits(32_000, 0, 1024, 2, 150, 900);
+  private static final Request DEFRAGMENT = new Request("Maintenance/Defragment", "");
+  private static final String DONE_OR_NO_SPACE = "|.*no space for a snapshot.*";
+
+  /**
+   * Writes may resume this late if a member had fallen behind, or waits to repeat a cleaning that
+   * had no space (docs/reference/known-faults.md).
+   */
+  private static final int LATE_MILLIS_MAX = 30_000;
+
+  static LongStream seeds() {
+    return Seeds.take(Effort.choose(1, 6, 300));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void everyMemberAcceptsWritesAfterTheRunbook(long seed) {
+    Random random = new Random(new SeededRandom(seed).next());
+    try (SimulatedServers cluster = fullCluster(seed, random)) {
+      List<Long> members = new ArrayList<>(cluster.runningMembers());
+      Collections.shuffle(members, random);
+      long leader = Objects.requireNonNull(cluster.world.leader()).machine().id();
+      List<Long> behind =
+          members.stream()
+              .filter(member ->
+                  node(cluster, member).appliedIndex() < node(cluster, leader).appliedIndex())
+              .toList();
+      succeeds(cluster, leader, new Request("KV/DeleteRange", "key:'a' range_end:'z'"));
+      succeeds(cluster, leader, new Request("KV/Compact", "revision:" + cluster.revision()));
+      boolean isLate = !behind.isEmpty();
+      for (long member : members) {
+        assertThat(call(cluster, member, DEFRAGMENT))
+            .matches(behind.contains(member) ? DONE_OR_NO_SPACE : "");
+        RaftNode node = node(cluster, member);
+        if (node.status().diskFull() && !behind.contains(member)) {
+          assertThat(node.stateFileStats().sizeBytes())
+              .as("the tables that keep the disk of member %d full", member)
+              .isGreaterThan(SEGMENT_BYTES / 2);
+          isLate = true;
+        }
+      }
+      if (isLate) {
+        cluster.world.runUntil(cluster.world.nowNanos() + LATE_MILLIS_MAX * MILLI);
+      }
+      if (behind.stream().anyMatch(member -> node(cluster, member).status().diskFull())) {
+        // The advice for the known fault of a follower without space for the leader's snapshot.
+        members.forEach(member -> call(cluster, member, DEFRAGMENT));
+        cluster.world.runUntil(cluster.world.nowNanos() + LATE_MILLIS_MAX * MILLI);
+      }
+      succeeds(cluster, leader, new Request("Maintenance/Alarm", "action:GET"));
+      for (long member : members.reversed()) {
+        succeeds(cluster, member, new Request("KV/Put", "key:'a'"));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4})
+  void defragmentationEndsIfItCannotFreeSpace(long seed) {
+    try (SimulatedServers cluster = fullCluster(seed, new Random(new SeededRandom(seed).next()))) {
+      for (long member : cluster.runningMembers()) {
+        assertThat(call(cluster, member, DEFRAGMENT)).matches(DONE_OR_NO_SPACE);
+      }
+    }
+  }
+
+  private static SimulatedServers fullCluster(long seed, Random random) {
+    int members = random.nextInt(4) == 0 ? 1 : 3;
+    int electionMillis = random.nextInt(150, 3_000);
+    SimulatedServers cluster =
+        new SimulatedServers(
+            CalmPlan.of(
+                seed, members, CalmPlan.CALM, SEGMENT_BYTES, SNAPSHOTS, LeadershipPlan.PLAIN),
+            timing -> timing.withTimes(electionMillis, electionMillis / 10),
+            limits -> limits.withTimeouts(5_000 + 2 * electionMillis, 20_000),
+            Map.of());
+    cluster.runsTimers = true;
+    int spareBytes = random.nextInt(4 * SEGMENT_BYTES, 8 * SEGMENT_BYTES);
+    cluster.world.machines().forEach(machine -> machine.disk().fill(spareBytes));
+    // A disk may be full only until the next snapshot.
+    for (int key = 0, rejections = 0; rejections < 3 * members; key++) {
+      Request put = new Request("KV/Put", "key:'k%d' value:'%s'".formatted(key, "v".repeat(1900)));
+      rejections = call(cluster, 1 + key % members, put).contains("error") ? rejections + 1 : 0;
+      if (rejections > 0) {
+        cluster.world.runUntil(
+            cluster.world.nowNanos() + random.nextInt(electionMillis, 3 * electionMillis) * MILLI);
+      }
+    }
+    return cluster;
+  }
+
+  private static void succeeds(SimulatedServers cluster, long member, Request request) {
+    assertThat(call(cluster, member, request))
+        .as(() -> "%s at member %d of %s".formatted(request.method(), member, describe(cluster)))
+        .doesNotContain("error");
+  }
+
+  private static List<String> describe(SimulatedServers cluster) {
+    return cluster.runningMembers().stream()
+        .map(member -> node(cluster, member).status())
+        .map(status ->
+            status.core().role()
+                + " at "
+                + status.appliedIndex()
+                + (status.diskFull() ? ", full" : ""))
+        .toList();
+  }
+
+  private static RaftNode node(SimulatedServers cluster, long member) {
+    return Objects.requireNonNull(cluster.world.machine(member).process()).node();
+  }
+
+  private static String call(SimulatedServers cluster, long member, Request request) {
+    ClientCall call = cluster.start(member, request);
+    cluster.await(call, () -> !call.open);
+    return String.join(" ", call.call.responses());
+  }
+}
