@@ -101,6 +101,10 @@ class SalvageModelTest {
   @ValueSource(
       longs = {
         3778677822L, // A lost snapshot has replaced uncommitted entries.
+        132923320422L, // The first segment ends before the stamp of its first record.
+        132923321452L, // A store in memory has the tables of an abandoned transfer.
+        132923321601L, // An obsolete table attaches keys to a lease.
+        77001360, // An obsolete key table begins before the received one.
         300580 // A table ends within the trailing zeros of a leaf.
       })
   void salvageMatchesTheModel(long seed) throws IOException {
@@ -234,10 +238,29 @@ class SalvageModelTest {
       if (isBackup) {
         assertThat(salvage.voterAddresses()).containsExactly("a:1");
       }
-      if (hitRecords(damage).noneMatch(SalvageModelTest::overwrites)) {
+      if (hasOnlyStrayTables(damage) && salvage.losses().ranges().contains(KeyRange.ALL)) {
+        checkStateOfUnknownAge(salvage);
+      } else if (hitRecords(damage).noneMatch(SalvageModelTest::overwrites)) {
         checkState(salvage, damage);
       }
       checkProgress(salvage, damage);
+    }
+  }
+
+  /** Such a directory looks like that of a store in tables that has lost its snapshot and list. */
+  private boolean hasOnlyStrayTables(Damage damage) {
+    return damage.file.endsWith(".snap")
+        && !aged.files.containsKey(damage.file.replace(".snap", ".files"))
+        && aged.files.keySet().stream().anyMatch(name -> name.endsWith(".state"));
+  }
+
+  private void checkStateOfUnknownAge(Salvage salvage) {
+    assertThat(salvage.lostParts()).contains(Salvage.Part.LEASES);
+    for (int i = 0; i < AgedDirectory.KEYS; i++) {
+      Bytes key = AgedDirectory.key(i);
+      assertThat(LongStream.rangeClosed(0, lastIndex).mapToObj(at -> aged.stateAt(at).get(key)))
+          .as("the committed pairs of %s", key)
+          .contains(salvage.store().view().get(key));
     }
   }
 

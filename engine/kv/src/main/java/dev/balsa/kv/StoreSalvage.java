@@ -165,19 +165,21 @@ public final class StoreSalvage {
   /**
    * Rebuilds what is damaged in the tables' indexes. If the key tables have lost entries, derives
    * the keys from the change tables, and uses them if they have the hash that the snapshot records.
+   * If the list of files is lost, derives the keys of each lease in the same way.
    *
    * @param scratch an empty builder, whose files must remain until the store has been copied
    */
   public void rebuildIndexes(StoreBuilder scratch, long batchBytesMax) throws IOException {
     StoreView view = store.view();
-    boolean hasLostKeys = false;
+    // Without the list, an obsolete table may attach a key to a lease that it has left.
+    boolean isDoubtful = !isListed && view.hasTables();
     for (Kind kind : Kind.values()) {
       for (Table table : view.tables().of(kind)) {
         boolean isComplete = table.rebuildIndexIfDamaged();
-        hasLostKeys |= !isComplete && (kind == Kind.KEYS || kind == Kind.LEASED);
+        isDoubtful |= !isComplete && (kind == Kind.KEYS || kind == Kind.LEASED);
       }
     }
-    if (hasLostKeys && hasHead) {
+    if (isDoubtful && hasHead) {
       ReadableCopy.make(view, hasHead, scratch, batchBytesMax);
       StoreView copy = scratch.view();
       if (copy.hash() == view.hash()) {
@@ -197,10 +199,10 @@ public final class StoreSalvage {
     ReadableCopy.Losses losses = ReadableCopy.make(store.view(), hasHead, to, batchBytesMax);
     List<KeyRange> ranges = new ArrayList<>(lostRanges);
     ranges.addAll(losses.ranges());
-    // Without the list, only the hash in the head reveals that a table is missing.
-    boolean mayDiffer =
-        hasHead ? to.view().hash() != store.view().hash() : !isListed && store.view().hasTables();
-    if (mayDiffer && losses.isEmpty()) {
+    // Without the list, only the hash in the head reveals that a table is missing or obsolete.
+    boolean lacksList = !isListed && store.view().hasTables();
+    boolean mayDiffer = hasHead ? to.view().hash() != store.view().hash() : lacksList;
+    if (mayDiffer && (lacksList || losses.isEmpty())) {
       ranges.add(KeyRange.ALL);
     }
     return new ReadableCopy.Losses(losses.keys(), ranges, losses.possiblyDeleted());

@@ -49,7 +49,7 @@ public final class TableSet {
 
   /**
    * Selects, from all the tables in a directory, those of a snapshot whose list is lost. The others
-   * are incomplete, belong to a later snapshot, or have been merged.
+   * are incomplete, belong to a later snapshot, or have been merged or replaced.
    */
   public TableSet through(long revision) {
     List<Table> selected = new ArrayList<>();
@@ -58,9 +58,28 @@ public final class TableSet {
           of(kind).stream()
               .filter(table -> table.name().last() <= revision && table.rebuildIndexIfDamaged())
               .toList();
-      selected.addAll(TableName.withoutRedundant(candidates, Table::name));
+      selected.addAll(
+          kind == TableName.Kind.CHANGES
+              ? TableName.withoutRedundant(candidates, Table::name)
+              : newestDisjoint(candidates));
     }
     return new TableSet(files, selected);
+  }
+
+  /**
+   * The tables of one index never overlap. One that overlaps a newer table is left from before a
+   * received snapshot, and may have keys whose deletion no other table records.
+   */
+  private static List<Table> newestDisjoint(List<Table> candidates) {
+    Comparator<Table> newestFirst = Comparator.comparingLong(table -> -table.name().last());
+    List<Table> kept = new ArrayList<>();
+    for (Table table :
+        candidates.stream().sorted(newestFirst.thenComparing(BY_REVISION)).toList()) {
+      if (kept.isEmpty() || table.name().last() < kept.getLast().name().first()) {
+        kept.add(table);
+      }
+    }
+    return kept.reversed();
   }
 
   /** Returns whether this is {@link #NONE}. Another set may also be empty. */

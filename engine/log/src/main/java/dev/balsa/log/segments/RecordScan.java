@@ -32,7 +32,8 @@ public final class RecordScan {
   public static OptionalLong owner(long id, SegmentImage image) {
     for (int at = 0; at < image.content().limit(); at += Sectors.CONTENT_BYTES) {
       long owner = image.stampedOwner(id, at);
-      if (new RecordScan(owner, id, image).find(at, at + Sectors.CONTENT_BYTES) != null) {
+      // The next sector may have lost its own stamp, but not its records.
+      if (new RecordScan(owner, id, image).find(at, at + 2 * Sectors.CONTENT_BYTES) != null) {
         return OptionalLong.of(owner);
       }
     }
