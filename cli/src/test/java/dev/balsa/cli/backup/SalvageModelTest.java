@@ -105,6 +105,7 @@ class SalvageModelTest {
         132923321452L, // A store in memory has the tables of an abandoned transfer.
         132923321601L, // An obsolete table attaches keys to a lease.
         77001360, // An obsolete key table begins before the received one.
+        961796091994L, // A possibly deleted key has a lease that ends.
         300580 // A table ends within the trailing zeros of a leaf.
       })
   void salvageMatchesTheModel(long seed) throws IOException {
@@ -371,7 +372,11 @@ class SalvageModelTest {
       assertThat(salvage.appliedIndex()).isEqualTo(lastIndex);
       assertThat(salvage.isComplete()).as("is complete: %s", salvage).isTrue();
     }
-    if (damage.file.startsWith("keys") && salvage.appliedIndex() < lastIndex) {
+    // The end of a key's lease removes the doubt about it, but the index is rebuilt before that.
+    boolean keepsLeases =
+        leaseIds(aged.stateAt(salvage.appliedIndex()))
+            .containsAll(leaseIds(aged.stateAt(snapshotIndex)));
+    if (damage.file.startsWith("keys") && salvage.appliedIndex() < lastIndex && keepsLeases) {
       assertThat(salvage.losses().possiblyDeleted()).as("the reason to stop").isNotEmpty();
     }
   }

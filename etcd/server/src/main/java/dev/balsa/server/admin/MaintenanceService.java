@@ -100,7 +100,7 @@ public final class MaintenanceService {
 
   private void reclaimSpace(Call call) {
     member.store().requestCleaning();
-    call.when(member.node().reclaimSpace(), index -> awaitSpace(call, Long.MAX_VALUE, 0));
+    call.when(member.node().reclaimSpace(), index -> awaitSpace(call, Long.MAX_VALUE, 0, 0));
   }
 
   /**
@@ -108,22 +108,25 @@ public final class MaintenanceService {
    * space can be expected. Cleaning shrinks the tables only after the snapshot, and the log then
    * takes up to two election timeouts to notice.
    *
-   * @param leastBytes the smallest size that the tables have had since the snapshot
-   * @param idleMillis the time since they reached that size
+   * @param leastWork the lowest measure of the tables since the snapshot. It falls when one becomes
+   *     obsolete, and again when that is deleted
+   * @param idleMillis the time since it last fell
+   * @param spaceMillis the time for which the disk has had space. The snapshot itself can fill it
    */
-  private void awaitSpace(Call call, long leastBytes, long idleMillis) {
+  private void awaitSpace(Call call, long leastWork, long idleMillis, long spaceMillis) {
     Settings consensus = member.node().settings().consensus();
-    Runnable respond = () -> call.respond(DefragmentResponse.getDefaultInstance());
-    if (!member.node().coreStatus().diskFull()) {
-      // The leader learns of the space from the response to its next heartbeat.
-      after(call, 2 * consensus.heartbeatMillis(), respond);
-    } else if (idleMillis > 2L * consensus.electionTimeoutMillis() + GRACE_MILLIS) {
-      respond.run();
+    StateFileStats files = member.node().stateFileStats();
+    long work = Math.min(leastWork, 2 * files.sizeBytes() + files.unlistedBytes());
+    boolean full = member.node().coreStatus().diskFull();
+    long nextIdleMillis = work < leastWork ? 0 : idleMillis + SPACE_POLL_MILLIS;
+    long nextSpaceMillis = full ? 0 : spaceMillis + SPACE_POLL_MILLIS;
+    boolean isStuck =
+        full && nextIdleMillis > 2L * consensus.electionTimeoutMillis() + GRACE_MILLIS;
+    // The leader learns of the space from the response to its next heartbeat.
+    if (isStuck || (!full && spaceMillis >= 2L * consensus.heartbeatMillis())) {
+      call.respond(DefragmentResponse.getDefaultInstance());
     } else {
-      StateFileStats files = member.node().stateFileStats();
-      long bytes = Math.min(leastBytes, files.sizeBytes() + files.unlistedBytes());
-      long nextIdleMillis = bytes < leastBytes ? 0 : idleMillis + SPACE_POLL_MILLIS;
-      after(call, SPACE_POLL_MILLIS, () -> awaitSpace(call, bytes, nextIdleMillis));
+      after(call, SPACE_POLL_MILLIS, () -> awaitSpace(call, work, nextIdleMillis, nextSpaceMillis));
     }
   }
 

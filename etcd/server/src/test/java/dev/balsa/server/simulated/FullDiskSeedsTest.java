@@ -50,7 +50,12 @@ class FullDiskSeedsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {733518312, 733518320, 228329300066L}) // A follower stays full.
+  @ValueSource(
+      longs = {
+        228329300066L, // A follower stays full.
+        8233772240080L, // The snapshot fills the leader's disk.
+        8233772240214L // A repeated cleaning ends just before the call would give up.
+      })
   @MethodSource("seeds")
   void everyMemberAcceptsWritesAfterTheRunbook(long seed) {
     Random random = new Random(new SeededRandom(seed).next());

@@ -128,7 +128,13 @@ final class SimulatedServers implements World.Observer, AutoCloseable {
     world.machines().forEach(SimMachine::start);
     await("a leader", () -> world.leader() != null);
     if (configuration.upgraded()) {
-      new Nemesis(world, delays).upgrades().raise(world::machines, delays);
+      // The network may lose messages, and so each of the few requests that a follower forwards.
+      SimMachine leader = Objects.requireNonNull(world.leader()).machine();
+      new Nemesis(world, delays).upgrades().raise(() -> List.of(leader), delays);
+      int level = LevelPlan.NEW.highestLevel();
+      await(
+          "the new level",
+          () -> servers.values().stream().allMatch(each -> each.process.node().level() == level));
     }
   }
 
