@@ -372,13 +372,30 @@ class SalvageModelTest {
       assertThat(salvage.appliedIndex()).isEqualTo(lastIndex);
       assertThat(salvage.isComplete()).as("is complete: %s", salvage).isTrue();
     }
-    // The end of a key's lease removes the doubt about it, but the index is rebuilt before that.
-    boolean keepsLeases =
-        leaseIds(aged.stateAt(salvage.appliedIndex()))
-            .containsAll(leaseIds(aged.stateAt(snapshotIndex)));
-    if (damage.file.startsWith("keys") && salvage.appliedIndex() < lastIndex && keepsLeases) {
+    if (damage.file.startsWith("keys")
+        && salvage.appliedIndex() < lastIndex
+        && !endsLeaseOfDeletedKey(salvage.appliedIndex())) {
       assertThat(salvage.losses().possiblyDeleted()).as("the reason to stop").isNotEmpty();
     }
+  }
+
+  /**
+   * Returns whether a lease ends after the snapshot that belonged to a key whose deletion has been
+   * compacted. That removes the doubt about the key, but the index is rebuilt before.
+   */
+  private boolean endsLeaseOfDeletedKey(long appliedIndex) {
+    StoreView snapshot = aged.stateAt(snapshotIndex);
+    List<Long> ended = leaseIds(snapshot);
+    ended.removeAll(leaseIds(aged.stateAt(appliedIndex)));
+    return IntStream.range(0, AgedDirectory.KEYS)
+        .mapToObj(AgedDirectory::key)
+        .filter(key -> snapshot.get(key) == null)
+        .flatMap(key ->
+            LongStream.range(0, snapshotIndex)
+                .mapToObj(aged::stateAt)
+                .filter(state -> state.revision() < snapshot.compactRevision())
+                .map(state -> state.get(key)))
+        .anyMatch(pair -> pair != null && ended.contains(pair.lease()));
   }
 
   /** Returns whether the damage is confined to a header, footer or trailer. */

@@ -6,6 +6,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -68,18 +70,25 @@ public final class TableSet {
 
   /**
    * The tables of one index never overlap. One that overlaps a newer table is left from before a
-   * received snapshot, and may have keys whose deletion no other table records.
+   * received snapshot, and may have keys whose deletion no other table records. Of equally new
+   * tables, the one is kept that covers the most revisions together with its predecessors.
    */
   private static List<Table> newestDisjoint(List<Table> candidates) {
-    Comparator<Table> newestFirst = Comparator.comparingLong(table -> -table.name().last());
-    List<Table> kept = new ArrayList<>();
-    for (Table table :
-        candidates.stream().sorted(newestFirst.thenComparing(BY_REVISION)).toList()) {
-      if (kept.isEmpty() || table.name().last() < kept.getLast().name().first()) {
-        kept.add(table);
-      }
+    NavigableMap<Long, List<Table>> chainsByLast = new TreeMap<>(Map.of(-1L, List.of()));
+    // In the order of first revisions, all possible predecessors of a table come before it.
+    for (Table table : candidates) {
+      List<Table> chain = new ArrayList<>(chainsByLast.lowerEntry(table.name().first()).getValue());
+      chain.add(table);
+      chainsByLast.merge(
+          table.name().last(),
+          chain,
+          (best, other) -> revisionCount(other) > revisionCount(best) ? other : best);
     }
-    return kept.reversed();
+    return chainsByLast.lastEntry().getValue();
+  }
+
+  private static long revisionCount(List<Table> chain) {
+    return chain.stream().map(Table::name).mapToLong(name -> name.last() - name.first() + 1).sum();
   }
 
   /** Returns whether this is {@link #NONE}. Another set may also be empty. */
