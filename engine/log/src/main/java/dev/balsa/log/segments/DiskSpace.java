@@ -8,8 +8,8 @@ import java.io.IOException;
 
 /**
  * Decides whether a log's disk is full, and shares its space between segments and snapshots
- * (docs/design/storage.md#full-disks). {@link #isFull} and {@link #release} are thread-safe; the
- * other methods are confined to the appending thread.
+ * (docs/design/storage.md#full-disks). {@link #isFull}, {@link #hasReserve} and {@link #release}
+ * are thread-safe; the other methods are confined to the appending thread.
  */
 final class DiskSpace implements SpaceClaim.SpareSpace {
   /*
@@ -30,6 +30,9 @@ final class DiskSpace implements SpaceClaim.SpareSpace {
 
   /** Space counts as scarce if the surplus is less than this number of segments. */
   private static final int SCARCE_SEGMENTS = 8;
+
+  /** With only this part of a segment left for terms and votes, the next one has priority. */
+  private static final int URGENT_PART = 16;
 
   private final int segmentBytes;
   private final SegmentWriter writer;
@@ -53,6 +56,10 @@ final class DiskSpace implements SpaceClaim.SpareSpace {
     return writer.lacksNext() || !reserve.exists() || lacksSnapshotSpace;
   }
 
+  boolean hasReserve() {
+    return reserve.exists();
+  }
+
   /** Returns whether the disk is far enough from full to leave the end of a segment unused. */
   boolean hasAmpleSpace() {
     return !isScarce && !isFull();
@@ -67,10 +74,18 @@ final class DiskSpace implements SpaceClaim.SpareSpace {
     }
   }
 
-  /** Allocates whatever is missing, if it fits. */
-  synchronized void allocate(Snapshots snapshots) throws IOException {
+  /**
+   * Allocates whatever is missing, if it fits. The reserve file comes first, or the log would keep
+   * the space that an abandoned snapshot has returned and that the next attempt needs.
+   *
+   * @param remainingBytes the unused part of the open segment
+   */
+  synchronized void allocate(Snapshots snapshots, int remainingBytes) throws IOException {
     try {
       if (!snapshots.isUsingReserve()) {
+        if (remainingBytes > segmentBytes / URGENT_PART) {
+          reserve.create(spares);
+        }
         if (writer.lacksNext()) {
           writer.prepare();
         }

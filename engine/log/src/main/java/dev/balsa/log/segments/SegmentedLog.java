@@ -237,6 +237,11 @@ public final class SegmentedLog implements AutoCloseable {
     return durableTerm;
   }
 
+  /** Returns whether the reserve file exists, which holds space for a snapshot. Thread-safe. */
+  public boolean hasReserve() {
+    return space.hasReserve();
+  }
+
   /**
    * Returns whether the disk lacks space for the next segment, the reserve file or the next
    * snapshot. Up to {@link #remainingBytes} bytes can still be appended. Thread-safe.
@@ -270,7 +275,7 @@ public final class SegmentedLog implements AutoCloseable {
       if (isFull()) {
         deleteUnneeded();
       }
-      space.allocate(snapshots);
+      space.allocate(snapshots, remainingBytes());
       return !isFull();
     } catch (IOException e) {
       throw failed(e);

@@ -67,8 +67,8 @@ public final class SnapshotDraft {
   }
 
   /** May be called from any thread. */
-  boolean isUsingReserve() {
-    return space.isUsingReserve();
+  SpaceClaim space() {
+    return space;
   }
 
   /**

@@ -43,7 +43,7 @@ public final class SnapshotFiles {
     this.spares = spares;
     this.committing = committing;
     this.directory = new StateDirectory(disk);
-    this.incoming = new IncomingFiles(disk, directory, owner, new SpaceClaim(spares, false));
+    this.incoming = new IncomingFiles(disk, directory, owner);
   }
 
   /** Returns the files that are being fetched from other members, for use by one thread. */

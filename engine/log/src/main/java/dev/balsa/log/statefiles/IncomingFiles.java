@@ -54,7 +54,6 @@ public final class IncomingFiles {
   private final Disk disk;
   private final StateDirectory directory;
   private final long owner;
-  private final SpaceClaim space;
   private final Set<ListedFile> arrived = new HashSet<>();
   private final Map<String, Partial> partials = new TreeMap<>();
 
@@ -65,12 +64,17 @@ public final class IncomingFiles {
   private long index;
 
   private long temporaryNames;
+  private SpaceClaim space = SpaceClaim.none();
 
   /** Creates an instance without files. Does not access the disk. */
-  public IncomingFiles(Disk disk, StateDirectory directory, long owner, SpaceClaim space) {
+  public IncomingFiles(Disk disk, StateDirectory directory, long owner) {
     this.disk = disk;
     this.directory = directory;
     this.owner = owner;
+  }
+
+  /** Sets the space for further files to that of the snapshot that is being received. */
+  public void setSpace(SpaceClaim space) {
     this.space = space;
   }
 
@@ -193,20 +197,6 @@ public final class IncomingFiles {
       before.close();
     }
     disk.sync();
-  }
-
-  /**
-   * Checks that files of the given total size fit, releasing the log's spare space if necessary.
-   *
-   * @throws DiskFullException if they do not
-   */
-  public void checkSpace(long bytes) throws IOException {
-    space.allocate(() -> {
-      if (disk.freeBytes() < bytes) {
-        throw new DiskFullException("its files do not fit");
-      }
-      return bytes;
-    });
   }
 
   /** Returns the number of bytes of a missing file that have been written. */

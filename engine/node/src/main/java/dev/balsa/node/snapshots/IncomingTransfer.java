@@ -59,7 +59,8 @@ final class IncomingTransfer {
     this.sizes = sizes;
     this.choose = choose;
     this.list = ByteBuffer.allocate(sizes.listBytes());
-    this.stream = snapshots.receive(meta, sizes.streamBytes());
+    this.stream = snapshots.receive(meta, sizes.streamBytes(), sizes.filesBytes());
+    files.setSpace(stream.space());
   }
 
   /** Returns the number of bytes that this transfer has received. */
@@ -164,7 +165,7 @@ final class IncomingTransfer {
     }
     skippedBytes = sizes.filesBytes() - wantedBytes;
     reusedBytes = selection.chosen().sizeBytes() - wantedBytes;
-    files.checkSpace(wantedBytes);
+    snapshots.checkSpace(wantedBytes, stream.space());
   }
 
   /** Returns whether the files have been chosen. */

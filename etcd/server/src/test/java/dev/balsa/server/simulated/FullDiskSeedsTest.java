@@ -8,7 +8,7 @@ import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.simulated.ClientCall.Request;
 import dev.balsa.simulator.disk.SeededRandom;
-import dev.balsa.simulator.disk.SimDisk;
+import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.simulator.plan.LeadershipPlan;
 import dev.balsa.testing.Effort;
@@ -16,10 +16,12 @@ import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,14 +54,14 @@ class FullDiskSeedsTest {
   @ParameterizedTest
   @ValueSource(
       longs = {
-        228329300066L, // A follower stays full.
+        228329300066L, // A follower has fallen behind.
         8233772240080L, // The snapshot fills the leader's disk.
         8233772240214L // A repeated cleaning ends just before the call would give up.
       })
   @MethodSource("seeds")
   void everyMemberAcceptsWritesAfterTheRunbook(long seed) {
     Random random = new Random(new SeededRandom(seed).next());
-    try (SimulatedServers cluster = fullCluster(seed, random)) {
+    try (SimulatedServers cluster = fullCluster(seed, drawMembers(random), random)) {
       List<Long> members = new ArrayList<>(cluster.runningMembers());
       Collections.shuffle(members, random);
       long leader = Objects.requireNonNull(cluster.world.leader()).machine().id();
@@ -85,15 +87,6 @@ class FullDiskSeedsTest {
       if (isLate) {
         cluster.world.runUntil(cluster.world.nowNanos() + LATE_MILLIS_MAX * MILLI);
       }
-      for (long member : behind) {
-        if (node(cluster, member).status().diskFull()) {
-          // A known fault: the tables of the leader's snapshot cannot use the reserve file.
-          SimDisk disk = cluster.world.machine(member).disk();
-          assertThat(disk.freeBytes()).as("space for a snapshot").isLessThan(SEGMENT_BYTES / 4);
-          disk.fill(SEGMENT_BYTES);
-          cluster.world.runUntil(cluster.world.nowNanos() + LATE_MILLIS_MAX * MILLI);
-        }
-      }
       succeeds(cluster, leader, new Request("Maintenance/Alarm", "action:GET"));
       for (long member : members.reversed()) {
         succeeds(cluster, member, new Request("KV/Put", "key:'a'"));
@@ -104,15 +97,80 @@ class FullDiskSeedsTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
   void defragmentationEndsIfItCannotFreeSpace(long seed) {
-    try (SimulatedServers cluster = fullCluster(seed, new Random(new SeededRandom(seed).next()))) {
+    Random random = new Random(new SeededRandom(seed).next());
+    try (SimulatedServers cluster = fullCluster(seed, drawMembers(random), random)) {
       for (long member : cluster.runningMembers()) {
         assertThat(call(cluster, member, DEFRAGMENT)).matches(DONE_OR_NO_SPACE);
       }
     }
   }
 
-  private static SimulatedServers fullCluster(long seed, Random random) {
-    int members = random.nextInt(4) == 0 ? 1 : 3;
+  @ParameterizedTest
+  @ValueSource(
+      longs = {
+        1040, // The snapshot needs the reserve file.
+        1114 // Its transfer stalls, and the log lacks its next segment.
+      })
+  @MethodSource("seeds")
+  void followerThatMissedTheRunbookRecoversFromTheSmallerSnapshot(long seed) {
+    Random random = new Random(new SeededRandom(seed).next());
+    try (SimulatedServers cluster = fullCluster(seed, 3, random)) {
+      long leader = Objects.requireNonNull(cluster.world.leader()).machine().id();
+      // The other two must be able to commit.
+      long absent =
+          cluster.runningMembers().stream()
+              .filter(member -> member != leader)
+              .min(Comparator.comparingLong(member -> node(cluster, member).appliedIndex()))
+              .orElseThrow();
+      SimMachine follower = cluster.world.machine(absent);
+      follower.hold(true);
+      follower.kill();
+      succeeds(cluster, leader, new Request("KV/DeleteRange", "key:'k1' range_end:'k9'"));
+      succeeds(cluster, leader, new Request("KV/DeleteRange", "key:'k90' range_end:'z'"));
+      succeeds(cluster, leader, new Request("KV/Compact", "revision:" + cluster.revision()));
+      cluster.runningMembers().forEach(member -> succeeds(cluster, member, DEFRAGMENT));
+      cluster.world.runUntil(cluster.world.nowNanos() + LATE_MILLIS_MAX * MILLI);
+
+      follower.disk().fill(random.nextInt(SEGMENT_BYTES / 8));
+      follower.hold(false);
+      follower.start();
+      interruptTransferIntoReserve(cluster, leader, follower);
+      cluster.world.runUntil(cluster.world.nowNanos() + LATE_MILLIS_MAX * MILLI);
+
+      assertThat(node(cluster, absent).appliedIndex())
+          .as("%s with %s", describe(cluster), follower.disk().files().keySet())
+          .isEqualTo(node(cluster, leader).appliedIndex());
+      succeeds(cluster, absent, DEFRAGMENT);
+      cluster.world.runUntil(cluster.world.nowNanos() + LATE_MILLIS_MAX * MILLI);
+      assertThat(node(cluster, absent).stateFileStats().sizeBytes()).isLessThan(SEGMENT_BYTES / 2);
+    }
+  }
+
+  /** Checks that a stalled transfer, if it has taken the reserve file's space, gives that back. */
+  private static void interruptTransferIntoReserve(
+      SimulatedServers cluster, long leader, SimMachine follower) {
+    BooleanSupplier occupiesReserve =
+        () ->
+            follower.disk().files().containsKey("incoming.files")
+                && !follower.disk().files().containsKey("reserve");
+    for (int millis = 0; millis < 3_000 && !occupiesReserve.getAsBoolean(); millis++) {
+      cluster.world.runUntil(cluster.world.nowNanos() + MILLI);
+    }
+    if (occupiesReserve.getAsBoolean()) {
+      cluster.world.network().block(leader, follower.id(), true);
+      cluster.world.runUntil(cluster.world.nowNanos() + LATE_MILLIS_MAX * MILLI);
+      assertThat(occupiesReserve.getAsBoolean())
+          .as("a stalled transfer keeps the reserve")
+          .isFalse();
+      cluster.world.network().healAll();
+    }
+  }
+
+  private static int drawMembers(Random random) {
+    return random.nextInt(4) == 0 ? 1 : 3;
+  }
+
+  private static SimulatedServers fullCluster(long seed, int members, Random random) {
     int electionMillis = random.nextInt(150, 3_000);
     SimulatedServers cluster =
         new SimulatedServers(
