@@ -75,17 +75,19 @@ public final class MaintenanceService {
   }
 
   /**
-   * Starts a round of cleaning without waiting for it. If this member or one of its followers has a
-   * full disk, also replaces the log and the previous snapshot with a snapshot of the current
-   * state. Otherwise it keeps the log, because operators schedule this call, and a follower that
-   * lags would need a snapshot instead.
+   * Starts a round of cleaning without waiting for it. If this member is low on space or one of its
+   * followers has a full disk, also replaces the log and the previous snapshot with a snapshot of
+   * the current state. Otherwise it keeps the log, because operators schedule this call, and a
+   * follower that lags would need a snapshot instead.
    */
   private void defragment(Call call) {
     member.store().requestCleaning();
     NodeStatus status = member.node().status();
-    boolean full =
-        status.diskFull() || status.followers().stream().anyMatch(FollowerStatus::diskFull);
-    if (!full || status.appliedIndex() == 0) {
+    boolean lacksSpace =
+        status.diskFull()
+            || member.node().isLowOnSpace()
+            || status.followers().stream().anyMatch(FollowerStatus::diskFull);
+    if (!lacksSpace || status.appliedIndex() == 0) {
       call.respond(DefragmentResponse.getDefaultInstance());
     } else {
       // The time to write a snapshot depends on the size of the store.

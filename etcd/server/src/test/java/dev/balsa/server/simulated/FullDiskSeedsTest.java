@@ -37,7 +37,14 @@ class FullDiskSeedsTest {
    */
   private static final int SEGMENT_BYTES = 64 << 10;
 
-  private static final SnapshotLimits SNAPSHOTS = new SnapshotLimits(32_000, 0, 1024, 2, 150, 900);
+  private static final SnapshotLimits WITHOUT_FREE_MIN =
+      new SnapshotLimits(32_000, 0, 1024, 2, 150, 900);
+
+  /** As by default, space is low below the size of 32 segments. */
+  private static final SnapshotLimits WITH_FREE_MIN =
+      WITHOUT_FREE_MIN.withSpace(
+          SnapshotLimits.DEFAULT.space().withFreeBytesMin(32L * SEGMENT_BYTES));
+
   private static final Request DEFRAGMENT = new Request("Maintenance/Defragment", "");
   private static final String DONE_OR_NO_SPACE = "|.*no space for a snapshot.*";
 
@@ -58,10 +65,19 @@ class FullDiskSeedsTest {
         8233772240080L, // The snapshot fills the leader's disk.
         8233772240214L // A repeated cleaning ends just before the call would give up.
       })
+  void earlierFailuresDoNotRecur(long seed) {
+    followRunbook(seed, WITHOUT_FREE_MIN);
+  }
+
+  @ParameterizedTest
   @MethodSource("seeds")
   void everyMemberAcceptsWritesAfterTheRunbook(long seed) {
+    followRunbook(seed, WITH_FREE_MIN);
+  }
+
+  private static void followRunbook(long seed, SnapshotLimits limits) {
     Random random = new Random(new SeededRandom(seed).next());
-    try (SimulatedServers cluster = fullCluster(seed, drawMembers(random), random)) {
+    try (SimulatedServers cluster = fullCluster(seed, drawMembers(random), limits, random)) {
       List<Long> members = new ArrayList<>(cluster.runningMembers());
       Collections.shuffle(members, random);
       long leader = Objects.requireNonNull(cluster.world.leader()).machine().id();
@@ -72,11 +88,18 @@ class FullDiskSeedsTest {
               .toList();
       succeeds(cluster, leader, new Request("KV/DeleteRange", "key:'a' range_end:'z'"));
       succeeds(cluster, leader, new Request("KV/Compact", "revision:" + cluster.revision()));
+      long compactionIndex = node(cluster, leader).appliedIndex();
       boolean isLate = !behind.isEmpty();
       for (long member : members) {
         assertThat(call(cluster, member, DEFRAGMENT))
             .matches(behind.contains(member) ? DONE_OR_NO_SPACE : "");
         RaftNode node = node(cluster, member);
+        if (limits.equals(WITH_FREE_MIN) && !behind.contains(member)) {
+          // A disk that is only almost full would otherwise fill up with the next writes.
+          assertThat(node.status().core().snapshotIndex())
+              .as("the snapshot of member %d", member)
+              .isGreaterThanOrEqualTo(compactionIndex);
+        }
         if (node.status().diskFull() && !behind.contains(member)) {
           assertThat(node.stateFileStats().sizeBytes())
               .as("the tables that keep the disk of member %d full", member)
@@ -98,7 +121,8 @@ class FullDiskSeedsTest {
   @ValueSource(longs = {1, 2, 3, 4})
   void defragmentationEndsIfItCannotFreeSpace(long seed) {
     Random random = new Random(new SeededRandom(seed).next());
-    try (SimulatedServers cluster = fullCluster(seed, drawMembers(random), random)) {
+    try (SimulatedServers cluster =
+        fullCluster(seed, drawMembers(random), WITHOUT_FREE_MIN, random)) {
       for (long member : cluster.runningMembers()) {
         assertThat(call(cluster, member, DEFRAGMENT)).matches(DONE_OR_NO_SPACE);
       }
@@ -114,7 +138,7 @@ class FullDiskSeedsTest {
   @MethodSource("seeds")
   void followerThatMissedTheRunbookRecoversFromTheSmallerSnapshot(long seed) {
     Random random = new Random(new SeededRandom(seed).next());
-    try (SimulatedServers cluster = fullCluster(seed, 3, random)) {
+    try (SimulatedServers cluster = fullCluster(seed, 3, WITHOUT_FREE_MIN, random)) {
       long leader = Objects.requireNonNull(cluster.world.leader()).machine().id();
       // The other two must be able to commit.
       long absent =
@@ -170,14 +194,14 @@ class FullDiskSeedsTest {
     return random.nextInt(4) == 0 ? 1 : 3;
   }
 
-  private static SimulatedServers fullCluster(long seed, int members, Random random) {
+  private static SimulatedServers fullCluster(
+      long seed, int members, SnapshotLimits limits, Random random) {
     int electionMillis = random.nextInt(150, 3_000);
     SimulatedServers cluster =
         new SimulatedServers(
-            CalmPlan.of(
-                seed, members, CalmPlan.CALM, SEGMENT_BYTES, SNAPSHOTS, LeadershipPlan.PLAIN),
+            CalmPlan.of(seed, members, CalmPlan.CALM, SEGMENT_BYTES, limits, LeadershipPlan.PLAIN),
             timing -> timing.withTimes(electionMillis, electionMillis / 10),
-            limits -> limits.withTimeouts(5_000 + 2 * electionMillis, 20_000),
+            node -> node.withTimeouts(5_000 + 2 * electionMillis, 20_000),
             Map.of());
     cluster.runsTimers = true;
     int spareBytes = random.nextInt(4 * SEGMENT_BYTES, 8 * SEGMENT_BYTES);
