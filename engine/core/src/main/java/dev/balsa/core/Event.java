@@ -146,10 +146,11 @@ public sealed interface Event {
    * Reports that a snapshot of the local state machine is durable.
    *
    * @param discardIndex the last index that may be discarded from the log; at most the snapshot's
-   *     index, or lower to retain entries for slightly lagging followers. Only if it is lower does
-   *     a leader also retain the entries that a follower lacks after it has received a snapshot
+   *     index, or lower to retain entries for slightly lagging followers
+   * @param needsSpace whether a leader must discard even the entries that a follower lacks after it
+   *     has received a snapshot, so that the follower needs another one
    */
-  record SnapshotTaken(SnapshotMeta meta, long discardIndex) implements Event {
+  record SnapshotTaken(SnapshotMeta meta, long discardIndex, boolean needsSpace) implements Event {
     /**
      * Validates the index.
      *

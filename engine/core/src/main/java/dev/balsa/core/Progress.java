@@ -280,8 +280,9 @@ final class Progress {
    * for a follower that is receiving an earlier one or catching up from it. Without these entries,
    * the follower would need another transfer, during which the same could happen again.
    *
-   * <p>A catch-up is abandoned if the follower stops responding, if its backlog doubles, or if no
-   * entries are to be retained, which is how a node reclaims disk space.
+   * <p>A catch-up is abandoned if the follower stops responding, if its backlog doubles, or if the
+   * leader needs the disk space. So is that of a follower with a full disk, which may have room
+   * only for a later, smaller snapshot.
    */
   long neededIndex(Event.SnapshotTaken taken, boolean responds) {
     if (isInstalling()) {
@@ -289,7 +290,7 @@ final class Progress {
     }
     long reached = Math.max(matchIndex, catchUpIndex);
     long backlog = taken.meta().index() - reached;
-    boolean mayRetain = responds && taken.discardIndex() < taken.meta().index();
+    boolean mayRetain = responds && !diskFull && !taken.needsSpace();
     if (catchUpIndex > 0 && mayRetain && reached < taken.discardIndex()) {
       backlogMax = backlogMax == 0 ? 2 * backlog : backlogMax;
       if (backlog <= backlogMax) {

@@ -20,7 +20,11 @@ public final class Trace {
   public static String line(Event event) {
     return switch (event) {
       case Event.SnapshotTaken taken ->
-          "snapshot-taken " + meta(taken.meta()) + " discard=" + taken.discardIndex();
+          "snapshot-taken "
+              + meta(taken.meta())
+              + " discard="
+              + taken.discardIndex()
+              + (taken.needsSpace() ? " needs-space" : "");
       case Event.SnapshotReceived received -> "snapshot-received " + meta(received.meta());
       case Event.SnapshotSent sent ->
           "snapshot-sent to="

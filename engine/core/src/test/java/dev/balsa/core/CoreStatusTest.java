@@ -141,7 +141,7 @@ class CoreStatusTest {
     server.on(new Event.DiskFull(100));
     assertThat(status(server).diskFull()).isTrue();
     SnapshotMeta meta = new SnapshotMeta(3, 1, new Configuration(THREE));
-    server.on(new Event.DiskHasRoom(), new Event.SnapshotTaken(meta, 1));
+    server.on(new Event.DiskHasRoom(), new Event.SnapshotTaken(meta, 1, false));
     assertThat(status(server).diskFull()).isFalse();
     assertThat(status(server).snapshotIndex()).isEqualTo(3);
   }

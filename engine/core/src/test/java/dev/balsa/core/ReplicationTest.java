@@ -308,7 +308,8 @@ class ReplicationTest {
     server.persisted();
     server.receive(ok(3, 2, 1, 4, 5), rejected(2, 2, 1, 4, 1, 1));
     assertThat(server.receive(ok(2, 2, 1, 1, 1))).contains("read-log for=2 from=2 bytes=1024");
-    server.on(new Event.SnapshotTaken(new SnapshotMeta(2, 1, server.raft().configuration()), 2));
+    server.on(
+        new Event.SnapshotTaken(new SnapshotMeta(2, 1, server.raft().configuration()), 2, false));
     server.on(new Event.LogRead(2, 2, List.of()));
     assertThat(server.receive(ok(2, 2, 1, 2, 2))).contains("read-log for=2 from=3 bytes=1024");
   }

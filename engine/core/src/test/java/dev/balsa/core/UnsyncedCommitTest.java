@@ -59,7 +59,7 @@ class UnsyncedCommitTest {
     leader.propose(1, "x");
     followersStore(2);
     SnapshotMeta fetched = new SnapshotMeta(2, 1, leader.raft().configuration());
-    assertThat(leader.on(new Event.SnapshotTaken(fetched, 2)))
+    assertThat(leader.on(new Event.SnapshotTaken(fetched, 2, false)))
         .anyMatch(line -> line.startsWith("persist") && line.contains("1/1"));
   }
 

@@ -70,8 +70,8 @@ public record SnapshotLimits(
    * @param lowSpaceEveryBytes the upper limit on {@code everyBytes} while space is low; 1 KiB to 1
    *     TiB; the default is 1 MiB
    * @param lowSpaceRetainedBytes the size of the log entries and replaced files that an outgoing
-   *     transfer may retain while space is low. Beyond it, the transfer starts again from the
-   *     latest snapshot; 0 to 1 TiB; the default is 256 MiB
+   *     transfer, or the catch-up after it, may retain while space is low. Beyond it, the transfer
+   *     starts again from the latest snapshot; 0 to 1 TiB; the default is 256 MiB
    * @param freeCheckMillis the interval between free space checks; 1 to 600,000; the default is
    *     1,000
    */

@@ -78,7 +78,7 @@ final class DelayedDisk {
     Snapshot taken = new Snapshot(meta, List.copyOf(log.subList(0, (int) meta.index())));
     afterSync(() -> {
       snapshot = taken;
-      machine.enqueue(new Event.SnapshotTaken(meta, meta.index()));
+      machine.enqueue(new Event.SnapshotTaken(meta, meta.index(), /* needsSpace= */ true));
     });
   }
 

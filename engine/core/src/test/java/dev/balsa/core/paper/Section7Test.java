@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Event;
+import dev.balsa.core.Message;
 import dev.balsa.core.OneServer;
 import dev.balsa.core.SnapshotMeta;
 import java.util.List;
@@ -28,7 +29,7 @@ class Section7Test {
     OneServer server = OneServer.of(3, 1, 1, 1, 1).leader();
     server.persisted();
     server.receive(ok(2, 2, 1, 4, 5));
-    assertThat(server.on(new Event.SnapshotTaken(meta(5, 2), 4)))
+    assertThat(server.on(new Event.SnapshotTaken(meta(5, 2), 4, false)))
         .containsExactly("noted log discarded up to a snapshot", "persist 3 start=4/1");
     return server;
   }
@@ -36,7 +37,7 @@ class Section7Test {
   @Test
   void section7_snapshotIncludesOnlyCommittedEntries() {
     OneServer server = OneServer.of(3, 1, 1, 1);
-    assertThatThrownBy(() -> server.on(new Event.SnapshotTaken(meta(3, 1), 3)))
+    assertThatThrownBy(() -> server.on(new Event.SnapshotTaken(meta(3, 1), 3, false)))
         .hasMessage("a snapshot must include only committed entries");
   }
 
@@ -55,7 +56,7 @@ class Section7Test {
     OneServer server = OneServer.of(3, 1, 1, 1, 1).leader();
     server.persisted();
     server.receive(ok(2, 2, 1, 4, 5));
-    assertThat(server.on(new Event.SnapshotTaken(meta(5, 2), 0))).isEmpty();
+    assertThat(server.on(new Event.SnapshotTaken(meta(5, 2), 0, false))).isEmpty();
     assertThat(server.raft().lastIndex()).isEqualTo(5);
   }
 
@@ -121,7 +122,7 @@ class Section7Test {
     server.propose(1, "x");
     server.persisted();
     server.receive(ok(2, 2, 1, 5, 6));
-    server.on(new Event.SnapshotTaken(meta(6, 2), 6));
+    server.on(new Event.SnapshotTaken(meta(6, 2), 6, true));
     assertThat(server.receive(ok(3, 2, 1, 5, 5)))
         .contains("send-snapshot to=3 6/2 voters=[1, 2, 3]");
   }
@@ -133,7 +134,7 @@ class Section7Test {
     server.propose(1, "x");
     server.persisted();
     server.receive(ok(2, 2, 1, 5, 6));
-    assertThat(server.on(new Event.SnapshotTaken(meta(6, 2), 6)))
+    assertThat(server.on(new Event.SnapshotTaken(meta(6, 2), 6, true)))
         .containsExactly("noted log discarded up to a snapshot", "persist 5 start=5/2");
   }
 
@@ -151,7 +152,7 @@ class Section7Test {
 
   /** Reports a snapshot that retains its last entry, and returns the effects. */
   private static String snapshot(OneServer server, long index) {
-    return server.on(new Event.SnapshotTaken(meta(index, 2), index - 1)).toString();
+    return server.on(new Event.SnapshotTaken(meta(index, 2), index - 1, false)).toString();
   }
 
   @Test
@@ -176,12 +177,23 @@ class Section7Test {
   }
 
   @Test
-  void section7_discardsBacklogIfNoEntriesAreToBeRetained() {
+  void section7_discardsBacklogOnlyIfSpaceIsNeeded() {
     OneServer server = withBacklog();
     server.on(new Event.SnapshotSent(3, 5, true));
     assertThat(snapshot(server, 10)).contains("start=5/2");
-    assertThat(server.on(new Event.SnapshotTaken(meta(10, 2), 10)))
+    assertThat(server.on(new Event.SnapshotTaken(meta(10, 2), 10, false))).isEmpty();
+    assertThat(server.on(new Event.SnapshotTaken(meta(10, 2), 10, true)))
         .anyMatch(effect -> effect.endsWith("start=10/2"));
+  }
+
+  @Test
+  void section7_discardsBacklogOfFollowerWithFullDisk() {
+    OneServer server = withBacklog();
+    server.on(new Event.SnapshotSent(3, 5, true));
+    server.receive(
+        new Message.AppendEntriesResponse(
+            3, 1, 2, 1, true, 5, 5, 0, 0, /* diskFull= */ true, 1, 0));
+    assertThat(snapshot(server, 10)).contains("start=9/2");
   }
 
   @Test

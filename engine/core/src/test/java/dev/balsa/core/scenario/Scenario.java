@@ -263,7 +263,7 @@ final class Scenario {
     long kept = words.length > 2 ? Long.parseLong(words[2]) : 0;
     SnapshotMeta meta = new SnapshotMeta(index, term, asOf(server.memory(), index));
     server.disk().save(meta, server.memory());
-    turn(server, new Event.SnapshotTaken(meta, index - kept));
+    turn(server, new Event.SnapshotTaken(meta, index - kept, false));
   }
 
   private Configuration asOf(List<Entry> log, long index) {

@@ -314,7 +314,10 @@ public final class World {
           if (server.isUp() && server.starts() == incarnation) {
             server.disk().save(meta, invariants.committed());
             long kept = random.nextInt(2) * random.nextLong(100);
-            deliver(server.id(), new Event.SnapshotTaken(meta, Math.max(0, index - kept)));
+            deliver(
+                server.id(),
+                new Event.SnapshotTaken(
+                    meta, Math.max(0, index - kept), kept == 0 && index % 2 == 0));
           }
         });
   }

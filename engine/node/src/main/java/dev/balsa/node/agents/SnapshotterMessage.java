@@ -58,7 +58,7 @@ public sealed interface SnapshotterMessage {
   }
 
   /**
-   * Requests deletion of all log entries that the latest snapshot covers, because space is low.
+   * Requests deletion of the log entries that the latest snapshot covers, because space is low.
    *
    * @param appliedIndex the last applied index; a newer snapshot that is just arriving is ignored
    */

@@ -147,7 +147,7 @@ public final class Snapshotter implements Agent {
           wanted = wanted == null ? newest : newest.replacing(wanted);
       case SnapshotterMessage.Wake ignored -> {} // only wakes the snapshotter
       case SnapshotterMessage.Maintain maintain -> jobs.start(maintain.task(), maintain.others());
-      case SnapshotterMessage.Discard before -> discard(before.appliedIndex());
+      case SnapshotterMessage.Discard before -> discard(before.appliedIndex(), log.isFull());
       case SnapshotterMessage.Fetch request -> fetch(request);
       case SnapshotterMessage.Requested requested -> offer(requested.from(), requested.request());
       case SnapshotterMessage.RepairRequested requested ->
@@ -178,7 +178,7 @@ public final class Snapshotter implements Agent {
       } else if (newest == null || newest.index() < next.meta().index()) {
         startWriting(next, null);
       } else if (!next.requests().isEmpty()) {
-        discard(next.meta().index());
+        discard(next.meta().index(), /* isUrgent= */ true);
         respond(next, null);
       }
     }
@@ -250,7 +250,9 @@ public final class Snapshotter implements Agent {
       // A newer snapshot may have arrived from another member during the write.
       if (take.meta().equals(snapshots.newest())) {
         long discard = log.discardableIndex(take.meta().index(), take.keptBytes());
-        consensus.add(new ConsensusMessage.Done(new Event.SnapshotTaken(take.meta(), discard)));
+        boolean needsSpace = !take.requests().isEmpty() || log.isFull();
+        consensus.add(
+            new ConsensusMessage.Done(new Event.SnapshotTaken(take.meta(), discard, needsSpace)));
       }
     } catch (DiskFullException full) {
       failure = RequestErrors.noSpaceForSnapshot();
@@ -266,10 +268,14 @@ public final class Snapshotter implements Agent {
     jobs.endSpill(failure == null);
   }
 
-  private void discard(long appliedIndex) {
+  /** Unless this is urgent, a follower's catch-up may retain as much log as its transfer could. */
+  private void discard(long appliedIndex, boolean isUrgent) {
     SnapshotMeta newest = snapshots.newest();
     if (newest != null && newest.index() <= appliedIndex && newest.index() > log.start().index()) {
-      consensus.add(new ConsensusMessage.Done(new Event.SnapshotTaken(newest, newest.index())));
+      long retainedBytes = log.bytesAfter(log.start().index()) - log.bytesAfter(newest.index());
+      boolean needsSpace = isUrgent || retainedBytes > limits.space().lowSpaceRetainedBytes();
+      consensus.add(
+          new ConsensusMessage.Done(new Event.SnapshotTaken(newest, newest.index(), needsSpace)));
     }
   }
 

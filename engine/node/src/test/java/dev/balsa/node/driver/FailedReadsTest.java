@@ -226,7 +226,8 @@ class FailedReadsTest {
                 : new ApplierMessage.Committed(5));
     applier.doWork();
     member.turn();
-    assertThat(member.events()).containsExactly(new Event.SnapshotTaken(SnapshotMember.meta(5), 5));
+    assertThat(member.events())
+        .containsExactly(new Event.SnapshotTaken(SnapshotMember.meta(5), 5, true));
   }
 
   private Applier newApplier() {

@@ -128,7 +128,7 @@ class StateFilesClusterTest {
     long away = followerWithFilesOfLeader().id();
     long oldBytes = list(cluster.leader()).sizeBytes();
     cluster.kill(away);
-    write(8);
+    write(16); // enough for the leader to abandon the catch-up from the first transfer
     Member returned = cluster.start(away);
     awaitState(returned);
     assertThat(fileBytesSent).isEqualTo(list(cluster.leader()).sizeBytes() - oldBytes).isPositive();

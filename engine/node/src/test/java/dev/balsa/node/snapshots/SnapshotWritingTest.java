@@ -81,7 +81,7 @@ class SnapshotWritingTest {
     assertThat(member.events()).isEmpty();
     assertThat(member.log().snapshots().newest()).isNull();
     writeNext();
-    assertThat(member.events()).containsExactly(new Event.SnapshotTaken(meta(2), 2));
+    assertThat(member.events()).containsExactly(new Event.SnapshotTaken(meta(2), 2, false));
     assertThat(member.content()).isEqualTo(content(2));
   }
 
@@ -96,7 +96,8 @@ class SnapshotWritingTest {
     writeNext();
     assertThat(begun).isEmpty();
     assertThat(member.events())
-        .containsExactly(new Event.SnapshotTaken(meta(2), 2), new Event.SnapshotTaken(meta(4), 4));
+        .containsExactly(
+            new Event.SnapshotTaken(meta(2), 2, false), new Event.SnapshotTaken(meta(4), 4, false));
   }
 
   @Test

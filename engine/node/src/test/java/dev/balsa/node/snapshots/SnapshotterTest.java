@@ -86,7 +86,7 @@ class SnapshotterTest {
                 mailboxes, transport, Observers.of(), clock, new Lifecycle(1, Observers.of())),
             null);
     hand(new SnapshotterMessage.Take(META, out -> out.write(new byte[CONTENT]), 0));
-    assertThat(events()).containsExactly(new Event.SnapshotTaken(META, 2));
+    assertThat(events()).containsExactly(new Event.SnapshotTaken(META, 2, false));
   }
 
   private void hand(SnapshotterMessage mail) {
@@ -284,11 +284,18 @@ class SnapshotterTest {
   }
 
   @Test
+  void lowSpaceEndsCatchUpsThatRetainTooMuch() {
+    start(FAST.withSpace(FAST.space().withLowSpaceRetainedBytes(log.bytesAfter(0) - 1)));
+    hand(new SnapshotterMessage.Discard(2));
+    assertThat(events()).containsExactly(new Event.SnapshotTaken(META, 2, true));
+  }
+
+  @Test
   void lowSpaceDiscardsAllCoveredEntries() {
     start(FAST);
     hand(new SnapshotterMessage.Discard(1));
     assertThat(events()).isEmpty();
     hand(new SnapshotterMessage.Discard(2));
-    assertThat(events()).containsExactly(new Event.SnapshotTaken(META, 2));
+    assertThat(events()).containsExactly(new Event.SnapshotTaken(META, 2, false));
   }
 }

@@ -19,7 +19,8 @@ final class SnapshotScenario {
   static final List<String> OPTIONS =
       List.of("--no-demo", "--snapshot-every", "4KiB", "--snapshot-kept", "0");
 
-  private static final int WRITES = 40;
+  private static final int WRITES_MIN = 40;
+  private static final int WRITES_MAX = 400;
   private static final int KEYS = 10;
   private static final int VALUE_CHARACTERS = 200;
 
@@ -50,7 +51,8 @@ final class SnapshotScenario {
   /** Writes until every running node, as a possible leader, has discarded its current entries. */
   private void forceCompaction(String value) throws IOException, InterruptedException {
     NodeView leader = labCluster.leader();
-    for (int i = 0; i < WRITES; i++) {
+    // The leader keeps its entries for longer if the stopped node has just received a snapshot.
+    for (int i = 0; i < WRITES_MIN || (i < WRITES_MAX && !hasCompacted(leader)); i++) {
       String text = value + " " + i + " " + "x".repeat(VALUE_CHARACTERS);
       labCluster.put(leader.node(), "key" + i % KEYS, text);
     }
@@ -61,11 +63,21 @@ final class SnapshotScenario {
             String line = lastLine(node, Narrator.COMPACTED);
             return new Fact(
                 Requirement.LC_39,
-                Long.parseLong(line.replaceAll("\\D", "")) > leader.lastIndex(),
+                compactedIndex(line) > leader.lastIndex(),
                 "a compaction beyond index " + leader.lastIndex(),
                 "node " + node + ": " + line);
           });
     }
+  }
+
+  private boolean hasCompacted(NodeView before) throws IOException {
+    return labCluster.files(before.node()).consoleLines().stream()
+        .filter(line -> line.contains(Narrator.COMPACTED))
+        .anyMatch(line -> compactedIndex(line) > before.lastIndex());
+  }
+
+  private static long compactedIndex(String line) {
+    return Long.parseLong(line.replaceAll("\\D", ""));
   }
 
   private String lastLine(long node, String text) throws IOException {

@@ -89,7 +89,7 @@ class NarratorTest {
   @Test
   void logsSnapshotOnSenderAndReceiver() {
     turn(
-        List.of(new Event.SnapshotTaken(META, 20)),
+        List.of(new Event.SnapshotTaken(META, 20, false)),
         List.of(
             new Effect.Persist(1, null, new LogId(20, 6), List.of(), List.of()),
             new Effect.SendSnapshot(3, META)));

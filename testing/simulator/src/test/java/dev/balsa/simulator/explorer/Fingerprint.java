@@ -50,7 +50,7 @@ final class Fingerprint {
               "core.Leader.oldTermNoted",
               "core.Reconfiguration.waitNoted",
               "core.Follower.respondedBeforeDurable",
-              // Values without effect, because a model retains no entries before a snapshot.
+              // Values without effect, because every snapshot of a model needs space.
               "core.Progress.catchUpIndex",
               "core.Progress.backlogMax",
               // The numbers and times of writes. Only the differences in of(Server) matter.

@@ -167,7 +167,7 @@ final class Server {
     Configuration members = log.configuration(appliedIndex, model.configuration());
     SnapshotMeta meta = new SnapshotMeta(appliedIndex, log.term(appliedIndex), members);
     save(meta, log.prefix(appliedIndex));
-    inbox.add(new Event.SnapshotTaken(meta, appliedIndex));
+    inbox.add(new Event.SnapshotTaken(meta, appliedIndex, true));
   }
 
   private void save(SnapshotMeta meta, Log contents) {

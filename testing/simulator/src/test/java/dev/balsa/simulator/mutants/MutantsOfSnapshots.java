@@ -43,7 +43,8 @@ final class MutantsOfSnapshots {
                           new ConsensusMessage.Done(
                               new Event.SnapshotTaken(
                                   next.meta(),
-                                  log.discardableIndex(next.meta().index(), limits.keptBytes()))));
+                                  log.discardableIndex(next.meta().index(), limits.keptBytes()),
+                                  false)));
                       writing = task;\
               """),
           usual(
