@@ -178,7 +178,7 @@ public final class Commands {
       case AlarmRequest alarm when alarm.action() == AlarmRequest.Action.DEACTIVATE ->
           CommandClass.CLEANUP;
       case LeaseRevokeRequest ignored -> CommandClass.CLEANUP;
-      case CompactionRequest ignored -> CommandClass.CLEANUP;
+      case CompactionRequest ignored -> CommandClass.COMPACTION;
       case RequestOp op when !hasPut(op) -> CommandClass.CLEANUP;
       default -> CommandClass.ORDINARY;
     };

@@ -14,6 +14,8 @@ public enum CommandClass {
   PERIODIC,
   /** A small command that clients or members need before any other, such as a login. */
   CONTROL,
-  /** A command that only removes data, such as a deletion or a compaction. */
-  CLEANUP
+  /** A command that only removes data, such as a deletion. Recording that may take memory. */
+  CLEANUP,
+  /** A command that discards old versions of data, which takes no memory. */
+  COMPACTION
 }

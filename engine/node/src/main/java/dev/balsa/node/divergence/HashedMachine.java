@@ -3,6 +3,7 @@ package dev.balsa.node.divergence;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Entry;
+import dev.balsa.node.CommandClass;
 import dev.balsa.node.FileBackedState;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.StateHash;
@@ -84,6 +85,16 @@ public final class HashedMachine implements StateMachine {
   private static long mixed(long before, long value) {
     long both = (before ^ value * SPREAD) * STIR;
     return both ^ both >>> 32;
+  }
+
+  @Override
+  public @Nullable String rejection(Bytes command) {
+    return machine.rejection(command);
+  }
+
+  @Override
+  public CommandClass classify(Bytes command) {
+    return machine.classify(command);
   }
 
   @Override

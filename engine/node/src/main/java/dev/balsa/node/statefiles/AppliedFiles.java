@@ -345,7 +345,8 @@ public final class AppliedFiles {
     releaseClosers();
   }
 
-  private boolean lastSnapshotFailed() {
+  /** Returns whether a snapshot has failed, and the next attempt has not started. */
+  public boolean lastSnapshotFailed() {
     return retryNanos != NEVER;
   }
 

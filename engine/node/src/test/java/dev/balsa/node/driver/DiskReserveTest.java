@@ -54,8 +54,13 @@ class DiskReserveTest {
   @Test
   void periodicCommandsLeaveSpaceForLoginsAndDeletions() {
     assertThat(admittedWith(3200))
-        .containsExactly(CommandClass.PERIODIC, CommandClass.CONTROL, CommandClass.CLEANUP);
-    assertThat(admittedWith(800)).containsExactly(CommandClass.CONTROL, CommandClass.CLEANUP);
+        .containsExactly(
+            CommandClass.PERIODIC,
+            CommandClass.CONTROL,
+            CommandClass.CLEANUP,
+            CommandClass.COMPACTION);
+    assertThat(admittedWith(800))
+        .containsExactly(CommandClass.CONTROL, CommandClass.CLEANUP, CommandClass.COMPACTION);
     assertThat(admittedWith(100)).isEmpty();
   }
 }

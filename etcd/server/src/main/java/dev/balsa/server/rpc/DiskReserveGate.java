@@ -31,7 +31,9 @@ final class DiskReserveGate {
     if (isActive()) {
       CommandClass commandClass = member.sessions().classify(command);
       if (commandClass != CommandClass.ORDINARY) {
-        String requests = commandClass == CommandClass.CLEANUP ? "deletions" : "session requests";
+        boolean removes =
+            commandClass == CommandClass.CLEANUP || commandClass == CommandClass.COMPACTION;
+        String requests = removes ? "deletions" : "session requests";
         charge(call, requests, DiskReserveQuota.SECTOR_BYTES + command.length());
       }
     }

@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -54,6 +55,9 @@ class FullDiskSeedsTest {
    */
   private static final int LATE_MILLIS_MAX = 30_000;
 
+  /** The deletion pauses the applier of member 1, whose spill fits only after the compaction. */
+  private static final long PAUSING_SEED = 4596196340050L;
+
   static LongStream seeds() {
     return Seeds.take(Effort.choose(1, 6, 300));
   }
@@ -70,6 +74,7 @@ class FullDiskSeedsTest {
   }
 
   @ParameterizedTest
+  @ValueSource(longs = PAUSING_SEED)
   @MethodSource("seeds")
   void everyMemberAcceptsWritesAfterTheRunbook(long seed) {
     followRunbook(seed, WITH_FREE_MIN);
@@ -114,6 +119,27 @@ class FullDiskSeedsTest {
       for (long member : members.reversed()) {
         succeeds(cluster, member, new Request("KV/Put", "key:'a'"));
       }
+    }
+  }
+
+  /** Follows the advice in docs/reference/known-faults.md. */
+  @Test
+  void followerThatPausesBeforeAnotherDeletionRecoversFromALaterSnapshot() {
+    Random random = new Random(new SeededRandom(PAUSING_SEED).next());
+    try (SimulatedServers cluster =
+        fullCluster(PAUSING_SEED, drawMembers(random), WITH_FREE_MIN, random)) {
+      long leader = Objects.requireNonNull(cluster.world.leader()).machine().id();
+      succeeds(cluster, leader, new Request("KV/DeleteRange", "key:'k1' range_end:'z'"));
+      succeeds(cluster, leader, new Request("KV/DeleteRange", "key:'k0'"));
+      succeeds(cluster, leader, new Request("KV/Compact", "revision:" + cluster.revision()));
+      cluster.runningMembers().forEach(member -> call(cluster, member, DEFRAGMENT));
+      assertThat(node(cluster, 1).status().paused()).isTrue();
+
+      succeeds(cluster, leader, new Request("KV/Put", "key:'a'"));
+      cluster.runningMembers().forEach(member -> call(cluster, member, DEFRAGMENT));
+      cluster.world.runUntil(cluster.world.nowNanos() + LATE_MILLIS_MAX * MILLI);
+
+      succeeds(cluster, 1, new Request("KV/Put", "key:'a'"));
     }
   }
 
