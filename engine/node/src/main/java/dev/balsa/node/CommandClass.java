@@ -12,7 +12,10 @@ public enum CommandClass {
    * use only a part of the reserve, which it would otherwise exhaust before an operator arrives.
    */
   PERIODIC,
-  /** A small command that clients or members need before any other, such as a login. */
+  /**
+   * A small command that clients or members need before any other, such as a login. The state that
+   * such commands add must be bounded, because they may be applied during a pause.
+   */
   CONTROL,
   /** A command that only removes data, such as a deletion. Recording that may take memory. */
   CLEANUP,

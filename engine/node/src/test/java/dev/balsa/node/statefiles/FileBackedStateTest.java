@@ -14,6 +14,7 @@ import dev.balsa.log.statefiles.FileList;
 import dev.balsa.log.statefiles.ListedFile;
 import dev.balsa.log.statefiles.NewFiles;
 import dev.balsa.log.statefiles.StateFiles;
+import dev.balsa.node.CommandClass;
 import dev.balsa.node.FileJob;
 import dev.balsa.node.FileMachine;
 import dev.balsa.node.FrozenState;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A lone member whose state has files. */
@@ -193,6 +195,31 @@ class FileBackedStateTest {
     assertThat(results).allMatch(result -> !result.isCompletedExceptionally());
     assertThat(member().node().status().paused()).isFalse();
     assertThat(member().node().stateFileStats().pauses()).isEqualTo(1);
+    restart();
+    assertThat(machine().applied()).isEqualTo(proposed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ORDINARY, 0", "PERIODIC, 0", "CLEANUP, 0", "CONTROL, 3", "COMPACTION, 3"})
+  void onlyCommandsWithoutChangesPassThePauseOfAFullDisk(CommandClass commandClass, int passing) {
+    machines =
+        () ->
+            new FileMachine() {
+              @Override
+              public CommandClass classify(Bytes command) {
+                return commandClass;
+              }
+            };
+    restart();
+    commit(4);
+    member().disk().full = true;
+    List<CompletableFuture<Bytes>> results =
+        Stream.generate(this::propose).limit(FileMachine.PAUSE_COMMANDS + 3).toList();
+    cluster.advance(2_500);
+    assertThat(member().node().status().paused()).isTrue();
+    assertThat(machine().inMemory()).isEqualTo(FileMachine.PAUSE_COMMANDS + passing);
+    member().disk().full = false;
+    cluster.until("all are applied", results.getLast()::isDone);
     restart();
     assertThat(machine().applied()).isEqualTo(proposed);
   }
