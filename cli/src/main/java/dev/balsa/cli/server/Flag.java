@@ -221,8 +221,8 @@ enum Flag {
       TUNING,
       "BYTES",
       "512MiB",
-      "When free disk space falls below this amount, retain no log after a snapshot and take "
-          + "snapshots sooner; 0 to disable."),
+      "When free disk space falls below this amount, take snapshots sooner and retain log only "
+          + "for a member that is catching up from one; 0 to disable."),
   SNAPSHOT_RATE(
       TUNING, "BYTES", "64MiB", "Maximum bytes per second for sending snapshots to peers."),
   SNAPSHOT_WRITE_RATE(TUNING, "BYTES", "32MiB", "Maximum bytes per second for writing snapshots."),

@@ -317,7 +317,7 @@ final class Leader implements Role {
     // The remaining members receive the commit index in this turn and then elect a new leader
     // (dissertation §4.2.2).
     boolean isOver = change.isLeaderRemoved();
-    replication.replicate(followers, round, isOver);
+    replication.replicate(followers, round, isOver, uncommittedBytes);
     state.transfer().sendTimeoutNow(followers, round);
     reads.confirmed(followers.quorumRound(round), state.effects());
     return isOver ? stepDown(RarePath.LEADER_LEFT) : this;

@@ -1,5 +1,7 @@
 package dev.balsa.core;
 
+import java.util.List;
+
 /**
  * The leader's replication state for one follower: nextIndex and matchIndex (Figure 2), and the
  * in-flight window (dissertation §10.2.1).
@@ -64,6 +66,9 @@ final class Progress {
 
   private long readingFrom;
   private long emptyReadRound = -1;
+
+  /** The entries that were read from disk but not yet sent. A leader never replaces its entries. */
+  private List<Entry> readAhead = List.of();
 
   /**
    * Starts in streaming mode, assuming that the follower is up to date (Figure 2: nextIndex is
@@ -343,6 +348,7 @@ final class Progress {
     inFlightEnds.clear();
     inFlightSizes.clear();
     inFlightBytes = 0;
+    readAhead = List.of();
   }
 
   /**
@@ -368,5 +374,31 @@ final class Progress {
 
   void readWasEmpty(long round) {
     emptyReadRound = round;
+  }
+
+  void setReadAhead(List<Entry> entries) {
+    readAhead = entries;
+  }
+
+  /**
+   * Removes and returns as many entries that were read ahead as fit in {@code bytesMax}, but at
+   * least one. Returns none if they do not start at nextIndex, which a delayed response may have
+   * advanced.
+   */
+  List<Entry> takeReadAhead(int bytesMax) {
+    List<Entry> entries = readAhead;
+    readAhead = List.of();
+    if (entries.isEmpty() || entries.get(0).index() != nextIndex) {
+      return List.of();
+    }
+    long bytes = entries.get(0).sizeBytes();
+    for (int count = 1; count < entries.size(); count++) {
+      bytes += entries.get(count).sizeBytes();
+      if (bytes > bytesMax) {
+        readAhead = List.copyOf(entries.subList(count, entries.size()));
+        return entries.subList(0, count);
+      }
+    }
+    return entries;
   }
 }

@@ -20,6 +20,15 @@ final class Replication {
   /** The maximum time that a commit index waits to be piggybacked. */
   private static final long COMMIT_DELAY_NANOS = Timeouts.NANOS_PER_MILLI;
 
+  /**
+   * A read of the log waits for up to two writes of the leader. With the size of four, a follower
+   * gains on the leader about as fast as the log grows.
+   */
+  private static final int WRITES_PER_READ = 4;
+
+  /** Limits the memory for one read, and the time for which it delays the next write. */
+  private static final long MESSAGES_PER_READ_MAX = 8;
+
   private final State state;
   private final RaftLog log;
   private final DiskSpaceRules space;
@@ -37,12 +46,13 @@ final class Replication {
    * Sends the messages that are due.
    *
    * @param sendCommit whether to send the commit index to all followers immediately
+   * @param uncommittedBytes the size of the leader's uncommitted entries
    */
-  void replicate(ProgressTracker followers, long round, boolean sendCommit) {
+  void replicate(ProgressTracker followers, long round, boolean sendCommit, long uncommittedBytes) {
     boolean commitDue = sendCommit || (commitWaits && state.nowNanos() - commitDeadlineNanos >= 0);
     boolean someLackCommit = false;
     for (int i = 0; i < followers.size(); i++) {
-      replicate(followers.at(i), round, commitDue);
+      replicate(followers.at(i), round, commitDue, uncommittedBytes);
       someLackCommit |= followers.at(i).lacksCommit(state.commitIndex());
     }
     if (someLackCommit && !commitWaits) {
@@ -67,7 +77,7 @@ final class Replication {
     return announcedDurableIndex;
   }
 
-  private void replicate(Progress follower, long round, boolean commitDue) {
+  private void replicate(Progress follower, long round, boolean commitDue, long uncommittedBytes) {
     if (follower.isStreaming()
         && !follower.nothingInFlight()
         && state.nowNanos() - follower.contactNanos() >= state.timeouts().electionNanos()) {
@@ -86,11 +96,15 @@ final class Replication {
         && space.mayStream(follower)
         && follower.nextIndex() > log.start().index()
         && follower.nextIndex() <= log.lastIndex()) {
-      if (follower.nextIndex() < log.firstRecentIndex()) {
-        readCold(follower, batchBytesMax, round);
+      List<Entry> readAhead = follower.takeReadAhead(batchBytesMax);
+      if (!readAhead.isEmpty()) {
+        sendEntries(follower, readAhead, round);
+      } else if (follower.nextIndex() >= log.firstRecentIndex()) {
+        sendEntries(follower, log.slice(follower.nextIndex(), batchBytesMax), round);
+      } else {
+        readCold(follower, readBytesMax(uncommittedBytes), round);
         break;
       }
-      sendEntries(follower, log.slice(follower.nextIndex(), batchBytesMax), round);
     }
     long commitIndex = state.commitIndex();
     boolean sendCommit =
@@ -118,6 +132,16 @@ final class Replication {
             && log.configurations().latestIndex() <= state.commitIndex()
             && state.isQuorumWith(follower.member());
     return commitsThere ? index : 0;
+  }
+
+  /** Returns the size of a read: one message, or more if the log could grow faster than that. */
+  private int readBytesMax(long uncommittedBytes) {
+    Settings settings = state.settings();
+    long wanted = WRITES_PER_READ * Math.max(uncommittedBytes, log.unsyncedBytes());
+    // Unlike the size of a message, the limit on uncommitted entries is lower for a small heap.
+    long limit =
+        Math.min(MESSAGES_PER_READ_MAX * settings.appendBytesMax(), settings.uncommittedBytesMax());
+    return (int) Math.max(settings.appendBytesMax(), Math.min(wanted, limit));
   }
 
   private void readCold(Progress follower, int bytesMax, long round) {
@@ -154,7 +178,8 @@ final class Replication {
       state.note(RarePath.COLD_READ_LATE);
       return;
     }
-    sendEntries(follower, entries, round);
+    follower.setReadAhead(entries);
+    sendEntries(follower, follower.takeReadAhead(state.settings().appendBytesMax()), round);
   }
 
   private void sendEntries(Progress follower, List<Entry> entries, long round) {

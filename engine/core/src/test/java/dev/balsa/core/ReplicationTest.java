@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -289,6 +290,44 @@ class ReplicationTest {
         .containsExactly(
             "send AppendEntries 1->2 term=2 prev=1/1 [2/1 e2.1, 3/1 e3.1] commit=0 round=1",
             "send AppendEntries 1->2 term=2 prev=3/1 [4/1 e4.1, 5/2 no-op] commit=0 round=1 match=1");
+  }
+
+  /** Returns a busy leader that has read entries 2 to 9, of which member 2's window holds seven. */
+  private static OneServer withEntriesReadAhead() {
+    OneServer server =
+        OneServer.withRecent(1, 2, LongStream.generate(() -> 1).limit(20).toArray()).leader();
+    server.receive(rejected(2, 2, 1, 20, 1, 1));
+    for (int i = 1; i <= 4; i++) {
+      server.propose(i, X600);
+    }
+    assertThat(server.receive(ok(2, 2, 1, 1, 1))).contains("read-log for=2 from=2 bytes=3000");
+    assertThat(server.on(readOfFour(2))).filteredOn(line -> line.startsWith("send")).hasSize(4);
+    assertThat(server.on(readOfFour(6))).filteredOn(line -> line.startsWith("send")).hasSize(3);
+    return server;
+  }
+
+  private static Event readOfFour(long from) {
+    return new Event.LogRead(
+        2,
+        from,
+        LongStream.range(from, from + 4)
+            .mapToObj(index -> new Entry(index, 1, EntryKind.COMMAND, Bytes.utf8(X600)))
+            .toList());
+  }
+
+  @Test
+  void sendsEntriesThatWereReadAheadWhenTheWindowOpens() {
+    assertThat(withEntriesReadAhead().receive(ok(2, 2, 1, 7, 8)))
+        .contains("read-log for=2 from=10 bytes=3000")
+        .filteredOn(line -> line.startsWith("send"))
+        .hasSize(1);
+  }
+
+  @Test
+  void dropsEntriesThatWereReadAheadIfTheFollowerHasThem() {
+    assertThat(withEntriesReadAhead().receive(ok(2, 2, 1, 9, 10)))
+        .contains("read-log for=2 from=11 bytes=3000")
+        .noneMatch(line -> line.startsWith("send"));
   }
 
   @Test

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A read of a file can throw {@link dev.balsa.log.statefiles.CorruptFileException}. If {@link
  * StateMachine#apply}, {@link StateMachine#restore} or {@link #use} throws it, the member later
- * repeats the call, which must then have the same effect as a first one. It takes no snapshot in
- * between.
+ * repeats the call, which must then have the same effect as a first one. Before it repeats a
+ * command, it may call {@link StateMachine#freeze}, which must return the state before that
+ * command, or null.
  *
  * <p>Unless stated otherwise, all methods are called on the applier's thread.
  */

@@ -65,8 +65,9 @@ public record SnapshotLimits(
    * The settings that apply when the log's volume is low on space.
    *
    * @param freeBytesMin the free space below which space is considered low. The log that a snapshot
-   *     covers is then deleted entirely, and {@code lowSpaceEveryBytes} replaces {@code
-   *     everyBytes}; 0 (disabled) to 1 PiB; the default is 512 MiB
+   *     covers is then kept only for a follower that is catching up from an earlier one, and {@code
+   *     lowSpaceEveryBytes} replaces {@code everyBytes}; 0 (disabled) to 1 PiB; the default is 512
+   *     MiB
    * @param lowSpaceEveryBytes the upper limit on {@code everyBytes} while space is low; 1 KiB to 1
    *     TiB; the default is 1 MiB
    * @param lowSpaceRetainedBytes the size of the log entries and replaced files that an outgoing

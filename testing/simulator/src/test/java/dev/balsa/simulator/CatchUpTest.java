@@ -8,20 +8,51 @@ import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.simulator.plan.LeadershipPlan;
 import dev.balsa.testing.FaultsTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Checks that one snapshot suffices for a follower whose link is faster than the writes, however
- * many snapshots the leader takes in the meantime.
- */
+/** Checks that a follower whose link and disk are faster than the writes catches up under load. */
 @FaultsTest
 class CatchUpTest {
   private static final int SEEDS = 5;
   private static final long LINK_BYTES_PER_SECOND = 64 << 10;
   private static final int WRITES_MAX = 1_000;
+  private static final int SYNCS_MAX = 300;
   private static final String VALUE = "x".repeat(1_000);
 
+  /** The leader writes more than a message of 4 KiB with each sync, and its reads wait for them. */
+  @Test
+  void followerCatchesUpFromTheDiskOfABusyLeader() {
+    for (long seed = 1; seed <= 2 * SEEDS; seed++) {
+      SeededRandom random = new SeededRandom(seed);
+      Scenario story =
+          Scenario.of(
+              CalmPlan.of(
+                  seed, 3, CalmPlan.CALM, 1 << 20, SnapshotLimits.DEFAULT, LeadershipPlan.PLAIN));
+      long leader = story.leader();
+      long follower = story.others(leader).getFirst();
+      story.kill(follower);
+      for (int writes = random.between(100, 200); writes > 0; writes--) {
+        story.write(leader, "load", VALUE);
+      }
+
+      double syncTimeouts = random.between(5, 30) / 100.0;
+      int writesPerSync = random.between(4, 8);
+      story.delaySyncs(leader, syncTimeouts);
+      story.start(follower);
+      for (int syncs = 0; story.lastIndex(follower) < story.appliedIndex(leader); syncs++) {
+        assertThat(syncs).as("syncs with seed %d", seed).isLessThan(SYNCS_MAX);
+        for (int i = 0; i < writesPerSync; i++) {
+          var _ = story.put(leader, "load", VALUE);
+        }
+        story.run(syncTimeouts);
+      }
+      story.finish();
+    }
+  }
+
+  /** One snapshot suffices, however many the leader takes in the meantime. */
   @ParameterizedTest
   @CsvSource({"0, false", "4096, false", "0, true", "4096, true"})
   void followerCatchesUpUnderLoad(long keptBytes, boolean isLowOnSpace) {

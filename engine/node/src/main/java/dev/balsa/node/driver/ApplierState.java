@@ -17,7 +17,8 @@ enum ApplierState {
 
   /**
    * A command has stopped at an unreadable file. Its client session may already have changed, so
-   * the command must be repeated before any snapshot, even if a pause is due.
+   * the command must be repeated first, even if a pause is due. A snapshot is attempted only if the
+   * repair has no other remedy.
    */
   REPEATING_COMMAND,
 

@@ -219,10 +219,13 @@ public final class Sessions implements StateMachine {
   /**
    * Captures the sessions and the state of the wrapped state machine. Copies one reference per open
    * session.
+   *
+   * @return null if the wrapped state machine does, or if a command has already changed its session
+   *     and has yet to be repeated
    */
   @Override
   public @Nullable FrozenState freeze(int level) {
-    FrozenState state = machine.freeze(level);
+    FrozenState state = interrupted == null ? machine.freeze(level) : null;
     if (state == null) {
       return null;
     }

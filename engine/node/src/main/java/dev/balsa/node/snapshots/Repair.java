@@ -130,6 +130,12 @@ public final class Repair {
     return now != null && now.phase() == Phase.FETCHING_SNAPSHOT;
   }
 
+  /** Returns whether no rebuild has helped, and no member has offered a snapshot. */
+  public boolean isWaitingForCopy() {
+    RepairStatus now = status;
+    return now != null && now.phase() == Phase.WAITING_FOR_COPY;
+  }
+
   /** Called when the applier has failed to read a file. */
   public void blocked(CorruptFileException error, long nowNanos) {
     directory.report(error);

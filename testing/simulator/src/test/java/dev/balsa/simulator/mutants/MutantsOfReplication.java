@@ -123,12 +123,12 @@ final class MutantsOfReplication {
               "R8",
               "mismatched follower aborts the round for the remaining followers",
               CORE + "Replication.java",
-              "replicate(followers.at(i), round, commitDue);",
+              "replicate(followers.at(i), round, commitDue, uncommittedBytes);",
               """
               if (!followers.at(i).isStreaming()) {
                       break;
                     }
-                    replicate(followers.at(i), round, commitDue);\
+                    replicate(followers.at(i), round, commitDue, uncommittedBytes);\
               """),
           usual(
               "R14a",
