@@ -213,7 +213,10 @@ public final class World {
   }
 
   private void crash() {
-    SimServer server = random.nextBoolean() ? pickLeader() : pick();
+    crash(random.nextBoolean() ? pickLeader() : pick(), random.nextLong(600) * MILLI);
+  }
+
+  private void crash(SimServer server, long downNanos) {
     if (!server.isUp()) {
       return;
     }
@@ -222,7 +225,7 @@ public final class World {
     inboxes.get(server.id()).clear();
     syncing.remove(server.id());
     schedule.at(
-        schedule.now() + random.nextLong(600) * MILLI,
+        schedule.now() + downNanos,
         () -> {
           if (!server.isUp()) {
             start(server);
@@ -318,6 +321,13 @@ public final class World {
                 server.id(),
                 new Event.SnapshotTaken(
                     meta, Math.max(0, index - kept), kept == 0 && index % 2 == 0));
+            // A member that repairs its state fetches a snapshot although its log may be complete.
+            SimServer repairing = pick();
+            if (repairing.id() != server.id()
+                && meta.configuration().voters().contains(repairing.id())
+                && random.nextInt(4) == 0) {
+              sendSnapshot(server, new Effect.SendSnapshot(repairing.id(), meta));
+            }
           }
         });
   }
@@ -385,6 +395,11 @@ public final class World {
     if (!healed) {
       copies = random.nextDouble() < chaos.loss() ? 0 : 1;
       copies += random.nextDouble() < chaos.duplication() ? 1 : 0;
+      if (message instanceof Message.TimeoutNow
+          && random.nextDouble() < chaos.crashesPerSecond() / 50) {
+        // Crashes at random times almost never fit between this message and its delivery.
+        crash(servers.get(message.to()), /* downNanos= */ 0);
+      }
     }
     long lag = links.lagMillis(message.from(), message.to());
     for (int i = 0; i < copies; i++) {
