@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
       "Compares Balsa's lock and counter with those of Curator on ZooKeeper.",
       "Each system has three servers that sync every write, and three clients whose threads contend"
           + " for one lock or one counter. The table shows the median results and the median"
-          + " per-round ratios. Takes about three minutes. Use an otherwise idle machine."
+          + " per-round ratios. Takes about five minutes. Use an otherwise idle machine."
     })
 public final class CuratorBench extends Benchmark {
   @Option(
@@ -95,8 +95,7 @@ public final class CuratorBench extends Benchmark {
                 series.deployment.clients(),
                 threads,
                 series.workload.name() + round,
-                ofSeconds(
-                    round > 0 || series.workload.isVariantOfLock() ? seconds : warmUpSeconds));
+                ofSeconds(round > 0 ? seconds : warmUpSeconds));
         if (round > 0) {
           series.rates.add(round, rate);
         }

@@ -113,11 +113,6 @@ enum Workload {
     this.title = title;
   }
 
-  /** Returns whether the warm-up of {@link #LOCK} also covers this workload. */
-  boolean isVariantOfLock() {
-    return this == LOCK_IN_ONE_CLIENT || this == LOCK_OF_SINGLE_THREADS;
-  }
-
   /**
    * Returns the operations per second.
    *
