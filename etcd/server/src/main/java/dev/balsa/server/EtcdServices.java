@@ -1,5 +1,6 @@
 package dev.balsa.server;
 
+import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.net.tls.Certificates;
@@ -98,7 +99,12 @@ final class EtcdServices implements AutoCloseable {
     AuthGate authGate = new AuthGate(member, store, settings.services().auth(), workers);
     methods.intercept(authGate);
     ownMethods = new MethodTable(workers, encoders);
-    List.of(gate, authGate).forEach(ownMethods::intercept);
+    ownMethods.intercept(gate);
+    // AuthGate would confirm a denial with a linearizable read, which involves the other members.
+    ownMethods.intercept((call, request, proceed) -> {
+      store.access(Caller.ANONYMOUS).checkLogin();
+      authGate.intercept(call, request, proceed);
+    });
     kv.addTo(ownMethods);
     watches.addTo(ownMethods);
     if (member.store().observer() instanceof AuditLog audit) {

@@ -6,18 +6,25 @@ import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @SystemTest
 class WarmUpTest {
-  @Test
-  void changesNeitherTheStoreNorAnyCounter() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void changesNeitherTheStoreNorAnyCounter(boolean requiresLogin) throws IOException {
     try (TestServer served = new TestServer()) {
+      if (requiresLogin) {
+        served.post("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}");
+        served.post("/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+        assertThat(served.post("/v3/auth/enable", "{}").status()).isEqualTo(200);
+      }
       List<String> before = counters(served);
       long revision = served.member().store().revision();
       served.server().warmUp();
       served.server().compileRequestPath();
-      assertThat(counters(served)).isNotEmpty().isEqualTo(before);
+      assertThat(counters(served)).isNotEmpty().containsExactlyElementsOf(before);
       assertThat(served.member().store().revision()).isEqualTo(revision);
     }
   }
