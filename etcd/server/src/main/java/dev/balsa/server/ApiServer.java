@@ -67,6 +67,9 @@ public final class ApiServer implements AutoCloseable {
   /** The JVM first considers compiling a method after 128 calls, and again after 256. */
   private static final int WARM_UP_READS = 300;
 
+  /** Exceeds the {@link #clientActivity} that health checks cause during a warm-up. */
+  private static final int WARM_UP_ACTIVITY_MAX = 30;
+
   private static final int METRICS_BODY_BYTES_MAX = 1 << 10;
   private static final int JSON_DEPTH_MAX = 100;
   private static final System.Logger LOG = AsyncLogger.of(ApiServer.class);
@@ -204,14 +207,15 @@ public final class ApiServer implements AutoCloseable {
   /** See {@link Server#compileRequestPath}. */
   void compileRequestPath() throws IOException {
     HttpPipeline pipeline = ownPipeline();
-    long callsMax = startedCalls() + WARM_UP_READS;
-    for (int i = 0; i < WARM_UP_READS && startedCalls() < callsMax; i++) {
+    long activityMax = clientActivity() + WARM_UP_ACTIVITY_MAX;
+    for (int i = 0; i < WARM_UP_READS && clientActivity() < activityMax; i++) {
       WarmUp.read(port, pipeline);
     }
   }
 
-  private long startedCalls() {
-    return methods().stream().mapToLong(RpcMethod::started).sum();
+  /** Counts calls and writes, because the clients of the other members keep this one busy too. */
+  long clientActivity() {
+    return methods().stream().mapToLong(RpcMethod::started).sum() + member.store().revision();
   }
 
   /** Returns a pipeline that shares neither counters nor rate limits with those of the clients. */

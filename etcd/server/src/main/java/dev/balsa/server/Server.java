@@ -221,8 +221,7 @@ public final class Server implements AutoCloseable {
 
   /**
    * Connects and reads often enough that the JVM compiles that code before clients need it. This
-   * takes about 2 s of CPU time, changes no state, and ends early if clients make as many calls
-   * themselves.
+   * takes about 2 s of CPU time, changes no state, and ends early if clients are busy.
    */
   public void compileRequestPath() {
     try {
