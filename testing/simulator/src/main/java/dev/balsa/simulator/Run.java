@@ -61,6 +61,12 @@ public final class Run {
     return world;
   }
 
+  /** Turns off the faults that events trigger, such as a restart when a disk becomes full. */
+  public Run withoutOwnFaults() {
+    nemesis.end();
+    return this;
+  }
+
   /** Runs to completion or to the first invariant violation. */
   public Outcome run() {
     InvariantViolation broken;

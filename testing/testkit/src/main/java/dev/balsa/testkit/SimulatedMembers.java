@@ -63,7 +63,7 @@ final class SimulatedMembers {
     MemberConfig initial = config(options);
     MemberSettings settings = initial.memberSettings();
     this.namespace = initial.part().namespace();
-    this.world = new Run(adapted(plan, settings), trace).world();
+    this.world = new Run(adapted(plan, settings), trace).withoutOwnFaults().world();
     this.scheduler = new ThreadScheduler(world);
     BlockedThreads.watch(scheduler);
     this.clients = new SimulatedClients(scheduler, settings, plan.seed());
