@@ -43,7 +43,7 @@ class FlagIndependenceTest {
   private static final String FLAGS =
       """
       listen-client-urls=https://127.0.0.1:3 | EVERYTHING.address=/127.0.0.1:3 clientUrls=[https://127.0.0.1:3]
-      advertise-client-urls=https://c:4 | clientUrls=[https://c:4]
+      advertise-client-urls=https://c:4,https://d:5 | clientUrls=[https://c:4,https://d:5]
       listen-client-http-urls=http://127.0.0.1:5 | HTTP HTTP.address=/127.0.0.1:5
       listen-metrics-urls=http://127.0.0.1:6 | METRICS METRICS.address=/127.0.0.1:6
       listen-peer-urls=https://127.0.0.1:7,https://127.0.0.1:8 | listen=127.0.0.1:7 peerAddresses=[/127.0.0.1:8]
@@ -57,15 +57,15 @@ class FlagIndependenceTest {
       trusted-ca-file=~/c-ca.crt | clients.trusted=c-ca.crt
       client-cert-auth=true | commonNameIsUser=true
       client-crl-file=~/a.crl | clients.revoked=a.crl
-      client-cert-allowed-hostname=ch | clients.rules.hosts=[ch]
+      client-cert-allowed-hostname=c,h | clients.rules.hosts=[c,h]
       peer-cert-file=~/d.crt peer-key-file=~/d.key | peers.certificate=d.crt peers.key=d.key \
         peers.dialingCertificate=d.crt peers.dialingKey=d.key
       peer-client-cert-file=~/c.crt peer-client-key-file=~/c.key | peers.dialingCertificate=c.crt peers.dialingKey=c.key
       peer-trusted-ca-file=~/d-ca.crt | peers.trusted=d-ca.crt
       peer-skip-client-san-verification=true | peers.rules.peerName=HOST
       peer-crl-file=~/b.crl | peers.revoked=b.crl
-      peer-cert-allowed-cn=pn | peers.rules.commonNames=[pn]
-      peer-cert-allowed-hostname=ph | peers.rules.hosts=[ph]
+      peer-cert-allowed-cn=p,n | peers.rules.commonNames=[p,n]
+      peer-cert-allowed-hostname=p,h | peers.rules.hosts=[p,h]
       cipher-suites=TLS_AES_128_GCM_SHA256 | cipherSuites=[TLS_AES_128_GCM_SHA256]
       tls-min-version=TLS1.3 | protocols=[TLSv1.3]
       tls-max-version=TLS1.2 | protocols=[TLSv1.2]
@@ -87,7 +87,7 @@ class FlagIndependenceTest {
       memory-budget-bytes=50000000 | settings.memoryBytes=50000000
       worker-threads=6 | workerThreads=6
       write-window-bytes=700000 | writeWindowBytes=700000
-      auto-compaction-retention=2h | everyMillis=3600000 keptMillis=7200000
+      auto-compaction-retention=2h30m | everyMillis=3600000 keptMillis=9000000
       auto-compaction-mode=revision auto-compaction-retention=9 | everyMillis=300000 keptRevisions=9
       keep-history=true | atQuota=false
       snapshot-every=65536 | everyBytes=65536

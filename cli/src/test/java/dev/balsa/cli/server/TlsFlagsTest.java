@@ -140,6 +140,12 @@ class TlsFlagsTest {
   }
 
   private boolean admits(String name, String host, String protocol, String... suites) {
+    return admits(directory, name, new MemberUrl(true, host, a.peerPort), protocol, suites);
+  }
+
+  /** Returns whether a peer port accepts the certificate with a name, which is in a directory. */
+  static boolean admits(
+      Path directory, String name, MemberUrl url, String protocol, String... suites) {
     TlsRules rules =
         new TlsRules(
             List.of(protocol), List.of(suites), TlsRules.PeerName.HOST, List.of(), List.of());
@@ -151,10 +157,7 @@ class TlsFlagsTest {
             null,
             rules);
     try {
-      return ClusterDescription.fetch(
-              new MemberUrl(true, host, a.peerPort),
-              new Security.Tls(files),
-              (int) Await.TIMEOUT.toMillis())
+      return ClusterDescription.fetch(url, new Security.Tls(files), (int) Await.TIMEOUT.toMillis())
           .members()
           .isMember(1);
     } catch (IOException rejected) {

@@ -1,5 +1,6 @@
 package dev.balsa.server;
 
+import dev.balsa.testing.Await;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,8 +36,7 @@ public final class RawHttp implements AutoCloseable {
   RawHttp(InetSocketAddress address, InetAddress from) {
     try {
       socket = new Socket(address.getAddress(), address.getPort(), from, 0);
-      socket.setSoTimeout(TestSettings.READ_MILLIS);
-      in = new BufferedInputStream(socket.getInputStream());
+      in = Await.input(socket, () -> "the server responds or closes the connection");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

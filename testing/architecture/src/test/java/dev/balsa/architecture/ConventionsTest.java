@@ -6,14 +6,17 @@ import static dev.balsa.architecture.Apis.avoid;
 import static dev.balsa.architecture.Modules.MAIN;
 import static dev.balsa.architecture.Modules.TESTS;
 import static dev.balsa.architecture.Modules.in;
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import dev.balsa.testing.LintTest;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +32,27 @@ final class ConventionsTest {
           .haveNameMatching(".*(Impl|Manager|Helper|Utils?)|.*[.$](Default|Abstract)([A-Z][^.$]*)?")
           .check(classes);
     }
+  }
+
+  @Test
+  void aModelCallsEveryOperationOfEveryRecipe() {
+    Set<String> called =
+        TESTS.stream()
+            .filter(type ->
+                type.getName()
+                    .matches(
+                        ".*\\.((Hold|Data|State|Wait|Duration)Seeds|StructureCalls|StructuresModel).*"))
+            .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+            .map(access -> access.getTarget().getFullName())
+            .collect(toSet());
+    assertThat(
+            MAIN.getPackage("dev.balsa.recipes").getClasses().stream()
+                .filter(JavaClass::isInterface)
+                .flatMap(type -> type.getMethods().stream())
+                // Applications implement the first, and the second always throws.
+                .filter(method -> !method.getName().matches("lead|newCondition"))
+                .map(JavaMethod::getFullName))
+        .isSubsetOf(called);
   }
 
   @Test

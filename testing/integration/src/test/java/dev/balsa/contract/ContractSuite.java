@@ -63,7 +63,7 @@ abstract class ContractSuite
     implements DataContract, TransactionContract, LockContract, StateContract, CallbackContract {
   static final String PASSWORD = "secret";
 
-  private static final ClientSettings OPERATOR =
+  static final ClientSettings OPERATOR =
       ClientSettings.DEFAULT.withRequestTimeout(Await.LONG_TIMEOUT);
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -72,6 +72,7 @@ abstract class ContractSuite
   final TestConfiguration configuration;
 
   private final List<AutoCloseable> resources = new ArrayList<>();
+  private final List<LocalCluster> serverClusters = new ArrayList<>();
   private Path directory = Path.of("");
   private List<Balsa> instances = List.of();
   private List<InetSocketAddress> ports = List.of();
@@ -88,8 +89,16 @@ abstract class ContractSuite
   abstract List<InetSocketAddress> start() throws Exception;
 
   /** Returns two instances that use the cluster. */
-  List<Balsa> twoInstances() {
-    return List.of(newInstance(), newInstance());
+  List<Balsa> twoInstances() throws Exception {
+    // The second client is older than the servers' processes.
+    for (LocalCluster cluster : serverClusters) {
+      cluster.kill(cluster.ids().stream().mapToLong(Long::longValue).toArray());
+    }
+    Balsa lazy = closeLater(configuredClient(ports).lazy(true).connect());
+    for (LocalCluster cluster : serverClusters) {
+      cluster.startAll();
+    }
+    return List.of(newInstance(), lazy);
   }
 
   @BeforeAll
@@ -283,7 +292,8 @@ abstract class ContractSuite
     tlsPorts = Ports.reserve(size);
     MemberCommand command =
         MemberCommand.etcd(program, flags, configuration.tls() ? this::addTls : (_, _) -> {});
-    return closeLater(LocalCluster.start(size, command, directory));
+    serverClusters.add(closeLater(LocalCluster.start(size, command, directory)));
+    return serverClusters.getLast();
   }
 
   private void addTls(ProcessBuilder process, LocalMember member) {

@@ -1,5 +1,11 @@
 package dev.balsa.testing;
 
+import java.io.BufferedInputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -7,8 +13,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
-/** Waits for other threads or processes without spinning. Thread-safe. */
+/**
+ * Waits for other threads or processes without spinning. A wait fails after {@link #TIMEOUT}, or
+ * sooner if it has stalled: when all threads have been idle for 15 s in total, or for 60 s in the
+ * tiers that use real timers. Thread-safe.
+ */
 public final class Await {
   /** How long a test waits. Only a hung test reaches it, even on an overloaded machine. */
   public static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -38,16 +49,14 @@ public final class Await {
    *     or {@link #TIMEOUT} elapses
    */
   public static void until(String description, Callable<Boolean> condition) {
-    long start = System.nanoTime();
+    StallDetector detector = new StallDetector();
     for (long pause = MIN_POLL_NANOS;
         !holds(description, condition);
         pause = Math.min(pause + pause / 4, MAX_POLL_NANOS)) {
       if (Thread.currentThread().isInterrupted()) {
         throw new AssertionError("interrupted while waiting until " + description);
       }
-      if (System.nanoTime() - start > TIMEOUT.toNanos()) {
-        throw new AssertionError("timed out waiting until " + description);
-      }
+      detector.check(description, pause);
       LockSupport.parkNanos(pause);
     }
   }
@@ -59,14 +68,47 @@ public final class Await {
    * @throws AssertionError if the thread is interrupted or {@link #TIMEOUT} elapses
    */
   public static <T> T result(Future<T> future) throws ExecutionException {
-    try {
-      return future.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException e) {
-      throw new AssertionError("timed out waiting for a future", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new AssertionError("interrupted while waiting for a future", e);
+    StallDetector detector = new StallDetector();
+    while (true) {
+      try {
+        return future.get(StallDetector.SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
+      } catch (TimeoutException notYet) {
+        detector.check("a future completes in " + caller(), StallDetector.SAMPLE_NANOS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new AssertionError("interrupted while waiting for a future", e);
+      }
     }
+  }
+
+  private static StackWalker.StackFrame caller() {
+    return StackWalker.getInstance()
+        .walk(frames ->
+            frames.dropWhile(each -> each.getClassName().equals(Await.class.getName())).findFirst())
+        .orElseThrow();
+  }
+
+  /**
+   * Returns the buffered input of a socket without TLS, whose reads wait like {@link #until}.
+   *
+   * @param description what a read is waiting for, for the failure message
+   */
+  public static InputStream input(Socket socket, Supplier<String> description) throws IOException {
+    socket.setSoTimeout(StallDetector.SAMPLE_MILLIS);
+    return new BufferedInputStream(
+        new FilterInputStream(socket.getInputStream()) {
+          @Override
+          public int read(byte[] bytes, int offset, int length) throws IOException {
+            StallDetector detector = new StallDetector();
+            while (true) {
+              try {
+                return in.read(bytes, offset, length);
+              } catch (SocketTimeoutException notYet) {
+                detector.check(description.get(), StallDetector.SAMPLE_NANOS);
+              }
+            }
+          }
+        });
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.balsa.testing;
 
+import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 
@@ -17,10 +18,26 @@ public final class Seeds {
   /**
    * Returns {@code count} consecutive seeds that start at {@link #FIRST}, or only the one that the
    * system property {@code balsa.seed} selects.
+   *
+   * @param chosen if given, the seeds to use instead before a merge, outside the quick tier,
+   *     because they reach the test's {@link RareStates}
    */
-  public static LongStream take(int count) {
+  public static LongStream take(int count, long... chosen) {
     Long only = Long.getLong("balsa.seed");
-    return only != null ? LongStream.of(only) : LongStream.range(FIRST, FIRST + count);
+    if (only != null) {
+      return LongStream.of(only);
+    }
+    boolean usesChosen = chosen.length > 0 && Effort.choose(false, FIRST == 16, false);
+    return usesChosen ? LongStream.of(chosen) : LongStream.range(FIRST, FIRST + count);
+  }
+
+  /**
+   * Draws a nonempty subset of a model's operations or faults for one run. The others then cannot
+   * undo what these build up (Groce et al., "Swarm Testing", ISSTA 2012).
+   */
+  public static <T> List<T> subset(RandomGenerator random, List<T> all) {
+    List<T> drawn = all.stream().filter(each -> random.nextBoolean()).toList();
+    return drawn.isEmpty() ? all : drawn;
   }
 
   /**

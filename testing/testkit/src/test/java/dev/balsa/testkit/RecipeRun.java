@@ -2,6 +2,7 @@ package dev.balsa.testkit;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
+import static java.util.Comparator.comparingLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.Balsa;
@@ -11,6 +12,10 @@ import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.remote.RemoteBalsa;
 import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.history.Change;
+import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.node.driver.RaftNode;
@@ -20,6 +25,7 @@ import dev.balsa.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -27,13 +33,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one seed. Nine application threads on three members, a client and a client in etcd mode
- * repeat a step. Clocks drift, the clients' messages are lost and delayed, and processes are
- * killed, paused and partitioned, often for longer than their lease.
+ * repeat a step. Clocks drift, the clients' messages are lost and delayed, and a subset of the
+ * {@linkplain Fault faults} strikes, often for longer than a lease. The cluster compacts what the
+ * victim of a fault has missed.
  */
 public final class RecipeRun implements AutoCloseable {
   /** The factory method name for {@code MethodSource}. */
@@ -48,6 +57,19 @@ public final class RecipeRun implements AutoCloseable {
   private static final int HOSTS = PROGRAMS.size();
   private static final int FAULTS = 5;
   private static final int CHECK_MILLIS = 100;
+
+  /** A client has no disk or peers, so it gets the most similar fault that it can have. */
+  private enum Fault {
+    KILL,
+    POWER_OFF,
+    CLOSE,
+    PAUSE,
+    ISOLATE,
+    NO_QUORUM,
+    PARTITION,
+    SLOW_DISK,
+    FULL_DISK
+  }
 
   /** The work that each thread repeats. */
   @FunctionalInterface
@@ -67,7 +89,8 @@ public final class RecipeRun implements AutoCloseable {
     private final ApplicationThreads threads;
     private final int host;
     private boolean isAlive = true;
-    private boolean isFinished;
+    private boolean isInStep;
+    private boolean isWorking;
 
     private Program(int host) {
       this.host = host;
@@ -82,37 +105,54 @@ public final class RecipeRun implements AutoCloseable {
       return isAlive;
     }
 
+    /** Ends the step if its instance is closed, for calls that do not throw in that case. */
+    public <T> T unlessClosed(T result) throws InterruptedException {
+      if (!isAlive) {
+        throw new InterruptedException();
+      }
+      return result;
+    }
+
     /** Sleeps for a random time below the given limit. */
     public void sleep(int millisMax) {
       try {
         threads.await(new CompletableFuture<>(), ofMillis(random.nextInt(millisMax)).toNanos());
       } catch (InterruptedException e) {
-        throw new AssertionError(e);
+        throw new IllegalStateException(e);
       }
     }
 
     /** Simulates work. Faults prefer a working host, and the work lasts until the fault is over. */
     public void work() {
       worker = host;
+      isWorking = true;
       do {
         sleep(500);
       } while (victim == host);
+      isWorking = false;
     }
   }
 
+  public final long seed;
   public final TestCluster cluster;
   public final SplittableRandom random;
-  private final Map<RaftNode, SimulatedMember> processes = new HashMap<>();
+  private final Map<RaftNode, SimulatedMember> processes = new LinkedHashMap<>();
   private final Map<Integer, Balsa> clients = new HashMap<>();
   private final List<Program> programs = new ArrayList<>();
   private final List<Throwable> failures = new ArrayList<>();
+  private final List<Change> history = new ArrayList<>();
+  private long compactRevision;
   private Runnable invariant = () -> {};
   private int worker = 1;
   private int victim;
   private int steps;
-  private boolean isOver;
+  private boolean outlastsLeases;
+
+  /** Whether no new step starts, so that later steps cannot rescue one that is stuck. */
+  private boolean isDraining;
 
   public RecipeRun(long seed) {
+    this.seed = seed;
     random = new SplittableRandom(seed);
     cluster = SeededClusters.start(CalmPlan.withSnapshots(seed, MEMBERS));
     cluster.onStart(process -> processes.put(process.node(), process));
@@ -122,12 +162,55 @@ public final class RecipeRun implements AutoCloseable {
   }
 
   static LongStream seeds() {
-    return Seeds.take(Integer.getInteger("balsa.seeds", Effort.choose(1, 1, 200)));
+    return chosenSeeds();
   }
 
-  /** Returns the highest revision that a member has applied. */
+  /** Returns the seeds of a test; see {@link Seeds#take}. */
+  public static LongStream chosenSeeds(long... chosen) {
+    Integer count = Integer.getInteger("balsa.seeds");
+    return count != null ? Seeds.take(count) : Seeds.take(Effort.choose(1, 1, 200), chosen);
+  }
+
+  /** Returns the highest revision that a running member has applied. */
   public long revision() {
-    return processes.values().stream().mapToLong(each -> each.store().revision()).max().orElse(0);
+    return cluster.revision();
+  }
+
+  /** Returns the highest revision for which a compaction was requested. */
+  public long compactRevision() {
+    return compactRevision;
+  }
+
+  /** Returns all changes of the keys with a prefix, including the compacted ones. */
+  public Stream<Change> history(String prefix) {
+    recordHistory();
+    return List.copyOf(history).stream().filter(change -> change.key().utf8().startsWith(prefix));
+  }
+
+  /** Copies the new changes from the member that has the most, and returns that member. */
+  private SimulatedMember recordHistory() {
+    SimulatedMember newest =
+        processes.values().stream()
+            .filter(SimulatedMember::isAlive)
+            .max(comparingLong(each -> each.store().revision()))
+            .orElseThrow();
+    long first = history.isEmpty() ? 1 : history.getLast().revision() + 1;
+    SeededClusters.changes(newest.store().view(), first).forEach(history::add);
+    return newest;
+  }
+
+  /** Requests a compaction of the whole history, which a fault may prevent. */
+  public void compact() {
+    SimulatedMember member = recordHistory();
+    compactRevision = Math.max(compactRevision, member.store().revision());
+    var request = new CompactionRequest(compactRevision);
+    var unused = member.node().propose(Commands.encode(request, StoreLimits.DEFAULT));
+  }
+
+  /** Draws a subset of the choices for this run, and returns a supplier that draws from it. */
+  public <T> Supplier<T> swarm(List<T> choices) {
+    List<T> subset = Seeds.subset(random, choices);
+    return () -> subset.get(random.nextInt(subset.size()));
   }
 
   /** Sets a check that runs ten times per simulated second. */
@@ -159,24 +242,37 @@ public final class RecipeRun implements AutoCloseable {
     for (int host = 1; host <= HOSTS; host++) {
       startPrograms(host, step);
     }
+    // The draws of the steps so far give each recipe other faults with the same seed.
+    pass(2000);
+    Supplier<Fault> faults = swarm(List.of(Fault.values()));
+    outlastsLeases = random.nextInt(3) == 0;
     for (int i = 0; i < FAULTS; i++) {
+      isDraining = false;
       pass(random.nextInt(2000, 5000));
-      strike(step);
+      isDraining = random.nextInt(3) == 0;
+      strike(faults.get(), step);
       if (random.nextInt(FAULTS) == 0) {
         // The second of a pair interrupts the recovery from the first.
         pass(random.nextInt(500));
-        strike(step);
+        strike(faults.get(), step);
+      }
+      if (isDraining) {
+        drain();
       }
     }
-    isOver = true;
     cluster.setClientFaultRate(0);
-    eventually(
-        "every waiter is served",
-        () -> programs.stream().allMatch(each -> each.isFinished || !each.isAlive));
+    drain();
     eventually("no key is left behind", this::hasOnlyLeaseNames);
     assertThat(steps).as("completed steps").isGreaterThan(10);
     cluster.settle();
     pass(CHECK_MILLIS);
+  }
+
+  private void drain() {
+    isDraining = true;
+    eventually(
+        "every waiter is served",
+        () -> programs.stream().noneMatch(each -> each.isInStep && each.isAlive));
   }
 
   private boolean hasOnlyLeaseNames() {
@@ -185,73 +281,103 @@ public final class RecipeRun implements AutoCloseable {
             .allMatch(pair -> pair.lease() == 0 || pair.key().utf8().startsWith("/lease/"));
   }
 
-  private void strike(Step step) {
-    victim = random.nextBoolean() ? worker : 1 + random.nextInt(HOSTS);
-    int millis = SeededClusters.faultMillis(random);
-    if (victim <= MEMBERS) {
-      strikeMember(millis, step);
-    } else {
-      strikeClient(millis, step);
+  /** Chooses the host that works, one that waits in a step, or any host. */
+  private int drawVictim() {
+    List<Program> waiting =
+        programs.stream().filter(each -> each.isAlive && each.isInStep && !each.isWorking).toList();
+    if (random.nextInt(5) < 2 && !waiting.isEmpty()) {
+      return waiting.get(random.nextInt(waiting.size())).host;
     }
+    return random.nextInt(3) > 0 ? worker : 1 + random.nextInt(HOSTS);
+  }
+
+  private void strike(Fault fault, Step step) {
+    victim = drawVictim();
+    if (victim <= MEMBERS) {
+      strikeMember(fault, step);
+    } else {
+      strikeClient(fault, step);
+    }
+    cluster.heal();
     victim = 0;
   }
 
-  private void strikeClient(int millis, Step step) {
+  private void strikeClient(Fault fault, Step step) {
     Balsa client = clients.get(victim);
-    switch (random.nextInt(4)) {
-      case 0 -> restart(host -> cluster.kill(client), millis, step);
-      case 1 -> {
+    switch (fault) {
+      case KILL, POWER_OFF -> restart(host -> cluster.kill(client), step);
+      case CLOSE -> restart(host -> client.close(), step);
+      case PAUSE -> {
         cluster.pause(client);
-        pass(millis);
+        outage();
         cluster.resume(client);
       }
-      case 2 -> {
+      case ISOLATE, NO_QUORUM, PARTITION -> {
         cluster.isolate(client);
-        pass(millis);
-        cluster.heal();
+        outage();
       }
-      default -> {
+      case SLOW_DISK, FULL_DISK -> {
         cluster.setClientFaultRate(0.3);
-        pass(millis);
+        outage();
         cluster.setClientFaultRate(0.01);
       }
     }
   }
 
-  private void strikeMember(int millis, Step step) {
-    switch (random.nextInt(6)) {
-      case 0 -> restart(cluster::kill, millis, step);
-      case 1 -> restart(cluster::powerOff, millis, step);
-      case 2 -> {
+  private void strikeMember(Fault fault, Step step) {
+    switch (fault) {
+      case KILL -> restart(cluster::kill, step);
+      case POWER_OFF -> restart(cluster::powerOff, step);
+      case CLOSE -> restart(host -> cluster.member(host).close(), step);
+      case PAUSE -> {
         cluster.pause(victim);
-        pass(millis);
+        outage();
         cluster.resume(victim);
       }
-      case 3 -> cutOff(millis);
-      case 4 -> {
+      case ISOLATE -> cutOff();
+      case NO_QUORUM -> {
         cluster.isolate(victim % MEMBERS + 1);
-        cutOff(millis);
+        cutOff();
       }
-      default -> {
+      case PARTITION -> {
+        cluster.partition(victim, victim % MEMBERS + 1);
+        outage();
+      }
+      case SLOW_DISK -> {
         // The others commit its requests immediately, but it applies them seconds later.
         cluster.slowDisk(victim, ofSeconds(2));
         pass(5000);
-        cutOff(millis);
+        cutOff();
         cluster.slowDisk(victim, Duration.ZERO);
+      }
+      case FULL_DISK -> {
+        cluster.fillDisk(victim);
+        outage();
+        cluster.freeDisk(victim);
       }
     }
   }
 
-  private void cutOff(int millis) {
+  private void cutOff() {
     cluster.isolate(victim);
-    pass(millis);
-    cluster.heal();
+    outage();
   }
 
-  private void restart(Consumer<Integer> end, int millis, Step step) {
+  private void outage() {
+    pass(
+        outlastsLeases
+            ? Seeds.above(random, cluster.leaseSeconds() * 1000)
+            : SeededClusters.faultMillis(random));
+    if (random.nextBoolean()) {
+      compact();
+      pass(CHECK_MILLIS);
+    }
+  }
+
+  private void restart(Consumer<Integer> end, Step step) {
     programs.stream().filter(each -> each.host == victim).forEach(each -> each.isAlive = false);
     end.accept(victim);
-    pass(millis);
+    outage();
     if (victim <= MEMBERS) {
       cluster.start(victim);
     }
@@ -270,18 +396,23 @@ public final class RecipeRun implements AutoCloseable {
   }
 
   private Program repeat(Program program, Step step) {
-    while (!isOver) {
+    while (program.isAlive) {
       program.sleep(2000);
+      program.isInStep = !isDraining;
       try {
-        step.run(program);
-        steps++;
+        if (program.isInStep) {
+          step.run(program);
+          steps++;
+        }
       } catch (RequestFailedException | LockLostException | TimeoutException allowed) {
         // Each model accounts for the effects of a failed step.
+      } catch (InterruptedException | IllegalStateException closed) {
+        check(!program.isAlive, "only closing an instance causes " + closed);
       } catch (Exception | AssertionError wrong) {
         failures.add(wrong);
       }
+      program.isInStep = false;
     }
-    program.isFinished = true;
     return program;
   }
 

@@ -1,5 +1,13 @@
 package dev.balsa.server.migration;
 
+import static dev.balsa.server.migration.RecoverySequence.Operation.COMPACT;
+import static dev.balsa.server.migration.RecoverySequence.Operation.FORCE;
+import static dev.balsa.server.migration.RecoverySequence.Operation.RECOVER;
+import static dev.balsa.server.migration.RecoverySequence.Operation.REJOIN;
+import static dev.balsa.server.migration.RecoverySequence.Operation.REPAIR;
+import static dev.balsa.server.migration.RecoverySequence.Operation.RESTART;
+import static dev.balsa.server.migration.RecoverySequence.Operation.SAVE;
+import static dev.balsa.server.migration.RecoverySequence.Operation.WRITE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,6 +50,7 @@ import dev.balsa.node.RequestException;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.server.migration.StoreModel.Event;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.RareStates;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,9 +58,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -93,6 +104,36 @@ final class RecoverySequence extends Handler {
 
   private static final AtomicLong SEQUENCES = new AtomicLong();
 
+  enum Operation {
+    WRITE,
+    COMPACT,
+    RESTART,
+    SAVE,
+    RECOVER,
+    FORCE,
+    REJOIN,
+    REPAIR
+  }
+
+  /** Each operation, as often as its weight. */
+  static final List<Operation> OPERATIONS =
+      List.of(
+          WRITE, WRITE, WRITE, COMPACT, RESTART, SAVE, SAVE, RECOVER, RECOVER, RECOVER, RECOVER,
+          FORCE, FORCE, REJOIN, REPAIR, REPAIR);
+
+  enum State {
+    CLUSTER_GOES_BACK,
+    CLOCK_BEHIND_DATA,
+    REVISIONS_KEPT,
+    RESTORE_TO_EARLIER_ENTRY,
+    BACKUP_BEFORE_FIRST_START,
+    LOG_OF_FORCED_CLUSTER_RECOVERED,
+    REPLACEMENT_SURVIVES,
+    ALL_MEMBERS_DAMAGED
+  }
+
+  static final RareStates<State> RARE = new RareStates<>(State.class);
+
   private enum Format {
     SNAPSHOT,
     BACKUP,
@@ -105,6 +146,7 @@ final class RecoverySequence extends Handler {
   /** Data from which a cluster can be created, with the points that it can restore, in order. */
   private record Saved(Format format, Path path, List<Point> points) {}
 
+  private final long seed;
   private final SplittableRandom random;
   private final Path root;
   private final long firstNumber = SEQUENCES.getAndIncrement() % 600 * NUMBERS_PER_SEQUENCE + 1;
@@ -124,19 +166,25 @@ final class RecoverySequence extends Handler {
   /** The highest term that the holder of the fencing token has seen. */
   private long seenTerm;
 
+  /** The revisions at which forced clusters have started. */
+  private final Set<Long> forcedRevisions = new HashSet<>();
+
+  private final Set<Path> rejoinedDirectories = new HashSet<>();
+
   private RecoverySequence(long seed, Path root) {
     this.random = new SplittableRandom(seed);
+    this.seed = seed;
     this.root = root;
     for (int i = 0; i < 3; i++) {
       machines.add(new RecoveryMachine(root, trueMillis));
     }
   }
 
-  static void run(long seed, Path root) {
+  static void run(long seed, List<Operation> operations, Path root) {
     RecoverySequence sequence = new RecoverySequence(seed, root);
     LOG.addHandler(sequence);
     try {
-      sequence.run();
+      sequence.run(operations);
     } catch (Exception | AssertionError e) {
       throw new AssertionError(
           "-Dbalsa.seed=%s failed after:%n%s".formatted(seed, String.join("\n", sequence.steps)),
@@ -147,20 +195,20 @@ final class RecoverySequence extends Handler {
     }
   }
 
-  private void run() throws Exception {
+  private void run(List<Operation> operations) throws Exception {
     installCluster();
     startAll();
     write();
     for (int step = 0; step < STEPS; step++) {
-      switch (random.nextInt(16)) {
-        case 0, 1, 2 -> write();
-        case 3 -> compact();
-        case 4 -> restart();
-        case 5, 6 -> save();
-        case 7, 8, 9, 10 -> recover(saved.isEmpty() || random.nextBoolean() ? save() : any(saved));
-        case 11, 12 -> forceNewCluster();
-        case 13 -> rejoin();
-        default -> repairTables();
+      switch (any(operations)) {
+        case WRITE -> write();
+        case COMPACT -> compact();
+        case RESTART -> restart();
+        case SAVE -> save();
+        case RECOVER -> recover(saved.isEmpty() || random.nextBoolean() ? save() : any(saved));
+        case FORCE -> forceNewCluster();
+        case REJOIN -> rejoin();
+        case REPAIR -> repairTables();
       }
       check();
       if (random.nextBoolean()) {
@@ -392,7 +440,13 @@ final class RecoverySequence extends Handler {
     Saved source = random.nextInt(5) == 0 ? left : chosen;
     long bump =
         random.nextInt(3) > 0 ? 0 : any(List.of(1L, 500L, BILLION, BILLION, 3000 * BILLION));
+    boolean wasForced = forcedRevisions.contains(source.points().getFirst().state().revision);
+    RARE.count(
+        seed,
+        State.LOG_OF_FORCED_CLUSTER_RECOVERED,
+        wasForced && source.format() != Format.SNAPSHOT);
     while (!create(source, bump)) {
+      RARE.count(seed, State.CLUSTER_GOES_BACK, true);
       cluster.forEach(RecoveryMachine::close);
       bump = Math.max(1, watchedRevision - source.points().getFirst().state().revision + 1000);
       bump = Math.min(bump, RestoreRequest.REVISION_BUMP_MAX);
@@ -427,6 +481,7 @@ final class RecoverySequence extends Handler {
       if (isFinal && random.nextBoolean()) {
         steps.add(name + "import with the revisions");
         importAll(source.path(), /* byEtcdutl= */ false, new RestoreRequest(0));
+        RARE.count(seed, State.REVISIONS_KEPT, true);
         return startKeepingRevisions(point);
       }
       boolean byEtcdutl = random.nextBoolean();
@@ -452,6 +507,7 @@ final class RecoverySequence extends Handler {
     }
     Path backup = RecoveryMachine.volume(root, random);
     LogBackup.create(machine.directory, backup, machine.clock.instant(), ClusterLevel.LATEST);
+    RARE.count(seed, State.BACKUP_BEFORE_FIRST_START, true);
     steps.add("back up before the first start");
     return create(new Saved(Format.BACKUP, backup, List.of(unstarted)), 0);
   }
@@ -485,6 +541,7 @@ final class RecoverySequence extends Handler {
             && earlier.index() >= backup.snapshotIndex()
             && earlier.index() <= backup.lastIndex();
     long toIndex = undoes ? earlier.index() : backup.lastIndex();
+    RARE.count(seed, State.RESTORE_TO_EARLIER_ENTRY, toIndex < backup.lastIndex());
     steps.add("  to entry %s of %s".formatted(toIndex, backup.lastIndex()));
     for (RecoveryMachine machine : cluster) {
       createMember(machine, new NewCluster.Backup(backup, toIndex, request));
@@ -526,6 +583,8 @@ final class RecoverySequence extends Handler {
     if (!start(point, 0)) {
       return false;
     }
+    forcedRevisions.add(model.revision);
+    RARE.count(seed, State.REPLACEMENT_SURVIVES, rejoinedDirectories.contains(survivor.directory));
     if (random.nextBoolean()) {
       grow();
     }
@@ -593,6 +652,7 @@ final class RecoverySequence extends Handler {
         .isBetween(Math.max(standard, before + bump - 1), Math.max(standard, before + bump));
     long reachedMillis = Math.max(firstTerm, EPOCH_MILLIS + revision / 50);
     if (reachedMillis > clocks.getMax() + 2 * MINUTE) {
+      RARE.count(seed, State.CLOCK_BEHIND_DATA, true);
       assertThat(lines).as("a warning").anyMatch(line -> line.contains("--bump-revision"));
     } else if (reachedMillis < clocks.getMin() + MINUTE / 2) {
       assertThat(lines).as("no warning").noneMatch(line -> line.contains("--bump-revision"));
@@ -625,6 +685,7 @@ final class RecoverySequence extends Handler {
       }
     }
     machine.start(machine.config(cluster).rejoining());
+    rejoinedDirectories.add(machine.directory);
     long successor = machine.member().identity().memberId();
     for (RecoveryMachine each : cluster) {
       Await.until(
@@ -670,6 +731,10 @@ final class RecoverySequence extends Handler {
       }
     }
     steps.add("damage " + damaged.stream().map(Path::getFileName).toList());
+    RARE.count(
+        seed,
+        State.ALL_MEMBERS_DAMAGED,
+        damaged.stream().map(Path::getParent).distinct().count() == cluster.size());
     ScrubLimits scrub = new ScrubLimits(64 << 20, 300);
     victims.forEach(
         each -> each.start(each.config(cluster).settings(each.settings.withScrub(scrub))));

@@ -1,13 +1,17 @@
 package dev.balsa.server.migration;
 
+import static dev.balsa.server.migration.RecoverySequence.OPERATIONS;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.balsa.testing.Effort;
+import dev.balsa.testing.RareStates;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
+import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,19 +24,22 @@ import org.junit.jupiter.params.provider.MethodSource;
 @SystemTest
 @Execution(CONCURRENT)
 class RecoverySequencesTest {
+  @RegisterExtension static final RareStates<?> RARE = RecoverySequence.RARE;
+
   static LongStream seeds() {
-    return Seeds.take(Effort.choose(4, 12, 200));
+    return Seeds.take(Effort.choose(4, 8, 200), 16, 17, 19, 20, 21, 22, 26, 27);
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
   void recoveryNeverGoesBackUnnoticed(long seed, @TempDir Path directory) {
-    RecoverySequence.run(seed, directory);
+    RecoverySequence.run(
+        seed, Seeds.subset(new SplittableRandom(seed).split(), OPERATIONS), directory);
   }
 
   /** A member rejoins, and then survives two recoveries with a snapshot between them. */
   @Test
   void replacementCanSurviveSeveralRecoveries(@TempDir Path directory) {
-    RecoverySequence.run(2043819956, directory);
+    RecoverySequence.run(2043819956, OPERATIONS, directory);
   }
 }

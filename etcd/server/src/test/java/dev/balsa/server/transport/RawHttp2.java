@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
 import dev.balsa.server.TestServer;
-import dev.balsa.server.TestSettings;
-import java.io.BufferedInputStream;
+import dev.balsa.testing.Await;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** An HTTP/2 client that sends only the frames that a test asks for. */
 final class RawHttp2 implements AutoCloseable {
@@ -46,14 +46,14 @@ final class RawHttp2 implements AutoCloseable {
   }
 
   final Socket socket;
+  Supplier<String> awaited = () -> "the server sends a frame";
   private final DataInputStream in;
   private final List<Frame> received = new ArrayList<>();
 
   RawHttp2(TestServer served) throws IOException {
     socket = new Socket(served.address().getAddress(), served.address().getPort());
-    socket.setSoTimeout(TestSettings.READ_MILLIS);
     socket.setTcpNoDelay(true);
-    in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+    in = new DataInputStream(Await.input(socket, () -> awaited.get()));
     for (byte each : "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(ISO_8859_1)) {
       socket.getOutputStream().write(each);
     }

@@ -30,6 +30,7 @@ import dev.balsa.server.transport.RawHttp2.Frame;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.RareStates;
 import dev.balsa.testing.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -40,6 +41,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -48,9 +50,11 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a connection is as good as new, however its requests have ended. In each episode,
@@ -90,11 +94,26 @@ class ReusedConnectionTest {
     TOO_MANY_CALLS
   }
 
+  private enum State {
+    STREAM_WAITS_FOR_MEMORY,
+    CANCEL_DURING_WAIT_FOR_MEMORY,
+    SERVER_STOPS_READING,
+    ONLY_GRPC_WINDOW_AWAITED,
+    ONLY_HTTP_WINDOW_AWAITED
+  }
+
+  @RegisterExtension static final RareStates<State> RARE = new RareStates<>(State.class);
+
   private final AutoSteppedCluster cluster = new AutoSteppedCluster(2 << 20, 1);
   private final Random random = new Random(0);
+  private long seed;
+  private List<Template> templates = TEMPLATES;
+  private List<Obstacle> obstacles = OBSTACLES;
+  private int callsMax = 24;
+  private boolean removesObstacleLast;
 
   static LongStream seeds() {
-    return Seeds.take(Effort.choose(1, 4, 100));
+    return Seeds.take(Effort.choose(1, 4, 100), 16, 17, 18, 21);
   }
 
   @Test
@@ -106,18 +125,29 @@ class ReusedConnectionTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void manyEpisodesLeaveNoTrace(long seed) throws Exception {
+    SplittableRandom swarm = new SplittableRandom(seed);
+    templates = Seeds.subset(swarm, TEMPLATES);
+    obstacles = Seeds.subset(swarm, OBSTACLES);
+    // The response to another call, or to a round trip, would hide a missing flush.
+    callsMax = swarm.nextBoolean() ? callsMax : 2;
+    removesObstacleLast = swarm.nextBoolean();
     run(seed, 60, /* timesOut= */ seed % 2 == 0);
   }
 
-  /** Unfinished compressed messages held the memory for which the server had stopped reading. */
+  /**
+   * In the first, unfinished compressed messages hold the memory for which the server stops
+   * reading. The second stalls unless a window update is flushed.
+   */
   @FaultsTest
-  @Test
-  void previouslyFailingSeedPasses() throws Exception {
-    manyEpisodesLeaveNoTrace(666_722_664);
+  @ParameterizedTest
+  @ValueSource(longs = {666_722_664, 2_333_627_867L})
+  void regressionSeedPassesWithAllOperations(long seed) throws Exception {
+    run(seed, 60, /* timesOut= */ seed % 2 == 0);
   }
 
   /** If the server times out, any request may fail, so no large one is expected to succeed. */
   private void run(long seed, int episodes, boolean timesOut) throws Exception {
+    this.seed = seed;
     random.setSeed(seed);
     ServerSettings settings = TestServer.bodies(BODY_BYTES_MAX).withMemoryBytes(BUDGET_BYTES);
     int millis = timesOut ? TIMEOUT_MILLIS : Await.LONG_MILLIS;
@@ -183,7 +213,7 @@ class ReusedConnectionTest {
     try (Http2Client reference = new Http2Client(served);
         Http2Client client = new Http2Client(served, reference.end)) {
       for (int episode = 0; episode < episodes; episode++) {
-        runEpisode(client, OBSTACLES.get(episode % OBSTACLES.size()), reference.end);
+        runEpisode(client, obstacles.get(episode % obstacles.size()), reference.end);
         assertAsNew(served, client.end, reference.end);
       }
       for (boolean grpc : timesOut ? List.<Boolean>of() : List.of(true, false)) {
@@ -210,7 +240,7 @@ class ReusedConnectionTest {
         IntStream.rangeClosed(0, random.nextInt(3))
             .mapToObj(_ -> draw(random.nextInt(3) > 0))
             .toList();
-    for (int i = random.nextInt(1, 25); i > 0; i--) {
+    for (int i = random.nextInt(1, callsMax + 1); i > 0; i--) {
       Request request = pick(kinds);
       String timeout = random.nextInt(5) == 0 ? header("grpc-timeout", TIMEOUT_MILLIS + "m") : "";
       Call call = client.open(request, timeout + drawMetadata());
@@ -222,15 +252,24 @@ class ReusedConnectionTest {
     for (int trips = random.nextInt(1, 4); trips > 0 && client.roundTrip(); trips--) {
       awaitTimers(client.end);
     }
+    boolean waits = client.end.call(client.end::waitingStreams) > 0;
+    RARE.count(seed, State.STREAM_WAITS_FOR_MEMORY, waits);
+    RARE.count(seed, State.CANCEL_DURING_WAIT_FOR_MEMORY, waits && !canceled.isEmpty());
     Collections.shuffle(canceled, random);
     canceled.forEach(client::cancel);
     // Otherwise, the cancellations race with the removal of the obstacle.
     if (random.nextBoolean()) {
       client.roundTrip();
     }
-    remove.run();
+    if (!removesObstacleLast) {
+      remove.run();
+    }
     client.setWindows(1 << 30);
-    client.finishCalls();
+    client.roundTrip();
+    if (removesObstacleLast) {
+      remove.run();
+    }
+    client.awaitCalls();
   }
 
   /** Draws headers that a call retains, and is charged for. */
@@ -280,7 +319,7 @@ class ReusedConnectionTest {
       String headers = header("a", "b".repeat(100)).repeat(random.nextInt(120));
       return new Request("GET " + path, headers, "", path.equals("/events"));
     }
-    Template template = pick(TEMPLATES);
+    Template template = pick(templates);
     int size =
         Seeds.around(random, RequestMemory.SMALL_BYTES / 2, STREAM_WINDOW_BYTES, LARGE.length());
     Request request = request(template, "v".repeat(size), grpc);
@@ -349,6 +388,11 @@ class ReusedConnectionTest {
       this.padding = padding;
       this.limit = request.body().length() + 1;
     }
+
+    @Override
+    public String toString() {
+      return "%s (sent %d of %d bytes, window %d)".formatted(request.line(), sent, limit, window);
+    }
   }
 
   /** A client that obeys flow control, so that it stalls if the server loses part of a window. */
@@ -362,6 +406,7 @@ class ReusedConnectionTest {
 
     Http2Client(TestServer served, ServerEnd... others) throws Exception {
       raw = new RawHttp2(served);
+      raw.awaited = () -> "the server continues one of " + calls.values();
       end = ServerEnd.of(served, others);
       raw.await(SETTINGS, 0);
       write(SETTINGS, 1, 0, new byte[0]);
@@ -405,6 +450,7 @@ class ReusedConnectionTest {
           "the server has read all frames, or waits for memory",
           () -> end.call(() -> !end.channel().config().isAutoRead() || arrived.call()));
       boolean isReading = end.call(arrived);
+      RARE.count(seed, State.SERVER_STOPS_READING, !isReading);
       while (isReading && calls.containsKey(marker.id)) {
         receive();
       }
@@ -413,6 +459,10 @@ class ReusedConnectionTest {
 
     void finishCalls() throws Exception {
       roundTrip();
+      awaitCalls();
+    }
+
+    void awaitCalls() throws Exception {
       while (true) {
         for (Call call : List.copyOf(calls.values())) {
           upload(call);
@@ -425,6 +475,12 @@ class ReusedConnectionTest {
           raw.sync();
           return;
         }
+        boolean isGrpc =
+            calls.values().stream().allMatch(call -> call.request.headers().equals(GRPC));
+        RARE.count(
+            seed,
+            isGrpc ? State.ONLY_GRPC_WINDOW_AWAITED : State.ONLY_HTTP_WINDOW_AWAITED,
+            calls.values().stream().allMatch(call -> call.sent < call.limit));
         receive();
       }
     }

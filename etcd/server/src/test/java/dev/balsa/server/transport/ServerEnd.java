@@ -60,6 +60,14 @@ record ServerEnd(Channel channel) {
     return channel.pipeline().get(ClientConnection.class);
   }
 
+  /** Returns the number of gRPC streams that wait for memory. */
+  int waitingStreams() throws IllegalAccessException {
+    return state().entrySet().stream()
+        .filter(field -> field.getKey().endsWith(".waitingStreams"))
+        .mapToInt(field -> (Integer) field.getValue())
+        .sum();
+  }
+
   Http2Connection http2() {
     return channel.pipeline().get(Http2ConnectionHandler.class).connection();
   }

@@ -5,18 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.Balsa;
 import dev.balsa.exception.RejectedException;
-import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.DistributedSet;
+import dev.balsa.recipes.IdGenerator;
 import dev.balsa.recipes.MapChange;
+import dev.balsa.recipes.NearCache;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
+import dev.balsa.testing.Seeds;
 import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.RecipeRun.Program;
+import dev.balsa.testkit.RecipeRun.Step;
 import dev.balsa.testkit.SeededClusters;
+import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,11 +31,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +48,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Model-based tests of the recipes that do not use a hold. */
 @FaultsTest
 class DataSeedsTest {
+  /** The number of keys that a client loads with one request. */
+  private static final int PAGE_KEYS = 1000;
+
   /** Checks that calls receive consecutive sequence numbers, starting at 1. */
   private static final class Sequence {
     private final TreeSet<Long> completed = new TreeSet<>(Set.of(0L));
@@ -61,11 +72,6 @@ class DataSeedsTest {
     }
   }
 
-  static Stream<Change> history(RecipeRun run, String prefix) {
-    return SeededClusters.changes(((EmbeddedMember) run.cluster.member(1)).store().view(), 1)
-        .filter(change -> change.key().utf8().startsWith(prefix));
-  }
-
   @ParameterizedTest
   @MethodSource(RecipeRun.SEEDS)
   void counterLatchAndIds(long seed) {
@@ -73,14 +79,48 @@ class DataSeedsTest {
       Sequence sums = new Sequence();
       Sequence counts = new Sequence();
       Set<Long> ids = new HashSet<>();
+      Map<Balsa, IdGenerator> generators = new HashMap<>();
+      Step generateIds =
+          program -> {
+            IdGenerator generator =
+                generators.computeIfAbsent(program.balsa, balsa -> balsa.ids("i"));
+            List<Long> own = Stream.generate(generator::next).limit(300).toList();
+            assertThat(own).as("IDs increase and are unique").isSorted().allMatch(ids::add);
+          };
+      List<Step> calls =
+          List.of(
+              program -> sums.take(() -> program.balsa.counter("c").addAndGet(1)),
+              program -> counts.take(() -> 99_999 - program.balsa.latch("l", 99_999).countDown()),
+              generateIds);
       run.play(program -> {
-        switch (run.random.nextInt(3)) {
-          case 0 -> sums.take(() -> program.balsa.counter("c").addAndGet(1));
-          case 1 -> counts.take(() -> 9999 - program.balsa.latch("l", 9999).countDown());
-          default ->
-              assertThat(ids.add(program.balsa.ids("i").next())).as("IDs are unique").isTrue();
+        for (int i = run.random.nextInt(8); i >= 0; i--) {
+          calls.get(run.random.nextInt(calls.size())).run(program);
         }
       });
+      Balsa member = run.cluster.member(1);
+      assertThat(member.counter("c").get()).isBetween(sums.completed.last(), sums.begun);
+      assertThat(99_999 - member.latch("l", 99_999).count())
+          .isBetween(counts.completed.last(), counts.begun);
+      member.ids("i").clear();
+      assertThat(member.ids("i").next()).isOne();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void transfersPreserveTotalBalance(long seed) {
+    try (RecipeRun run = new RecipeRun(seed)) {
+      run.play(program -> {
+        for (int i = run.random.nextInt(8); i >= 0; i--) {
+          program.balsa.runInTransaction(tx -> {
+            var accounts = program.balsa.map("a", Integer.class).within(tx).asMap();
+            accounts.merge("" + run.random.nextInt(4), -1, Integer::sum);
+            accounts.merge("" + run.random.nextInt(4), 1, Integer::sum);
+          });
+        }
+      });
+      var balances = run.cluster.member(1).map("a", Integer.class).all().values();
+      assertThat(balances.stream().reduce(Integer::sum)).contains(0);
     }
   }
 
@@ -113,9 +153,9 @@ class DataSeedsTest {
               return number;
             });
           }));
-      assertThat(history(run, "m/").map(Change::revision))
+      assertThat(run.history("m/").map(Change::revision))
           .as("all or nothing")
-          .isEqualTo(history(run, "/set/s/").map(Change::revision).toList());
+          .isEqualTo(run.history("/set/s/").map(Change::revision).toList());
     }
   }
 
@@ -136,8 +176,8 @@ class DataSeedsTest {
           pending.decrementAndGet();
         }
       });
-      List<Long> removed = values(history(run, "/queue/q/ready/").map(Change::before));
-      assertThat(values(history(run, "/queue/q/ready/").map(Change::after)))
+      List<Long> removed = values(run.history("/queue/q/ready/").map(Change::before));
+      assertThat(values(run.history("/queue/q/ready/").map(Change::after)))
           .as("first in, first out")
           .startsWith(removed.toArray(Long[]::new));
       assertThat(taken)
@@ -176,7 +216,7 @@ class DataSeedsTest {
   @ParameterizedTest
   @MethodSource(RecipeRun.SEEDS)
   void listeners(long seed) {
-    record Heard(long after, List<String> changes) {}
+    record Heard(long after, List<MapChange<String, Integer>> changes) {}
     try (RecipeRun run = new RecipeRun(seed)) {
       Map<Program, Heard> heard = new LinkedHashMap<>();
       AtomicLong revision = new AtomicLong();
@@ -184,10 +224,19 @@ class DataSeedsTest {
       run.play(program -> {
         DistributedMap<String, Integer> map = program.balsa.map("m", Integer.class);
         if (!heard.containsKey(program)) {
-          long after = Math.max(0, revision.get() - run.random.nextInt(3));
+          long current = run.random.nextBoolean() ? revision.get() : map.page(1).revision();
+          long after = Math.max(0, current - run.random.nextInt(3));
           Heard own = new Heard(after, new ArrayList<>());
           heard.put(program, own);
-          map.listen(after, change -> own.changes.add(change.toString()));
+          map.listen(
+              after,
+              change -> {
+                long last = own.changes.isEmpty() ? after : own.changes.getLast().revision();
+                run.check(
+                    !(change instanceof MapChange.Gap) || last < run.compactRevision(),
+                    "only a compaction causes a gap");
+                own.changes.add(change);
+              });
         }
         if (run.random.nextInt(10) == 0) {
           map.clear();
@@ -195,15 +244,20 @@ class DataSeedsTest {
           map.put("" + run.random.nextInt(5), run.random.nextInt(1000));
         }
       });
-      heard.forEach((program, own) ->
-          assertThat(own.changes)
-              .as("a listener receives the history")
-              .isEqualTo(
-                  history(run, "m/")
-                      .filter(change -> change.revision() > own.after)
-                      .limit(program.isAlive() ? Long.MAX_VALUE : own.changes.size())
-                      .map(DataSeedsTest::text)
-                      .toList()));
+      heard.forEach((program, own) -> {
+        String property = "a listener receives the history, or a gap after a compaction";
+        List<Change> expected =
+            new ArrayList<>(
+                run.history("m/").filter(change -> change.revision() > own.after).toList());
+        for (MapChange<String, Integer> change : own.changes) {
+          if (change instanceof MapChange.Gap) {
+            expected.removeIf(each -> each.revision() <= change.revision());
+          } else {
+            assertThat(change).as(property).hasToString(text(expected.removeFirst()));
+          }
+        }
+        assertThat(expected.stream().limit(1)).as(property).noneMatch(missed -> program.isAlive());
+      });
     }
   }
 
@@ -216,11 +270,40 @@ class DataSeedsTest {
             .toString();
   }
 
+  /** Each key is written once during the load, so that no later change repairs a missed one. */
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void copiesOfAnySizeMissNoWriteDuringTheirLoad(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    try (TestCluster cluster = SeededClusters.start(1, seed)) {
+      DistributedMap<String, Long> map = cluster.member(1).map("m", Long.class);
+      for (int size : List.of(Seeds.below(random, PAGE_KEYS), Seeds.above(random, PAGE_KEYS))) {
+        LongStream.range(map.size(), size)
+            .mapToObj(i -> map.putAsync("" + i, i))
+            .toList()
+            .forEach(CompletableFuture::join);
+        for (Balsa reader : List.of(cluster.member(1), cluster.client(), cluster.etcdClient())) {
+          AtomicReference<Map<String, Long>> followed = new AtomicReference<>();
+          try (var near = reader.map("m", Long.class).near(ofMinutes(1));
+              var subscription = near.follow(followed::set)) {
+            var load = reader.async(near::all);
+            for (int key = 0; !load.isDone() || followed.get() == null; key++) {
+              map.put("" + key, random.nextLong());
+            }
+            cluster.advance(Duration.ofSeconds(1));
+            assertThat(subscription.terminated()).isNotDone();
+            assertThat(List.of(near.all(), followed.get())).containsOnly(map.all());
+          }
+        }
+      }
+    }
+  }
+
   @ParameterizedTest
   @MethodSource(RecipeRun.SEEDS)
   void nearCache(long seed) {
     try (RecipeRun run = new RecipeRun(seed)) {
-      Map<Balsa, DistributedMap<String, Long>> caches = new HashMap<>();
+      Map<Balsa, NearCache<String, Long>> caches = new HashMap<>();
       Map<Balsa, Duration> bounds = new HashMap<>();
       Map<Balsa, Long> seen = new HashMap<>();
       TreeMap<Duration, Long> completed = new TreeMap<>(Map.of(ofMinutes(-1), 0L));
@@ -244,6 +327,12 @@ class DataSeedsTest {
             .isGreaterThanOrEqualTo(known);
         assertThat(read).as("reads are no older than the bound").isGreaterThanOrEqualTo(old);
         seen.merge(program.balsa, read, Math::max);
+        if (run.random.nextInt(20) == 0) {
+          // Another cache of the same map comes and goes.
+          try (var second = program.balsa.map("m", Long.class).near(bound)) {
+            assertThat(second.get("x")).isGreaterThanOrEqualTo(old);
+          }
+        }
       });
     }
   }

@@ -1,11 +1,13 @@
 package dev.balsa.testkit.recipes;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.BalsaMember;
 import dev.balsa.exception.BalsaException;
 import dev.balsa.kv.history.Change;
+import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.DistributedQueue;
@@ -15,6 +17,7 @@ import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
+import dev.balsa.testing.RareStates;
 import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.RecipeRun.Program;
 import dev.balsa.testkit.SeededClusters;
@@ -24,18 +27,46 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the invariants of the recipes that rely on the member's lease. */
 @FaultsTest
 class HoldSeedsTest {
+  private enum State {
+    GRANT_WHILE_LOST_HOLDER_WORKS,
+    GRANT_AFTER_WAIT_ACROSS_COMPACTION,
+    READ_ATTEMPT_MEETS_WRITER,
+    WRITE_FENCED,
+    TERM_ENDS_DURING_CALLBACK,
+    DEAD_PARTY_WOULD_COMPLETE_ROUND,
+    DELIVERY_LOST
+  }
+
+  @RegisterExtension static final RareStates<State> RARE = new RareStates<>(State.class);
+
+  private enum LockCall {
+    ACQUIRE,
+    TRY_ACQUIRE,
+    LOCK,
+    LOCK_INTERRUPTIBLY,
+    TRY_LOCK,
+    TRY_LOCK_WITH_TIMEOUT
+  }
+
   /**
    * All holds of one name. A lost hold is never regained, so a check per grant finds any overlap.
    */
@@ -43,9 +74,11 @@ class HoldSeedsTest {
     private record Held(Program program, Hold hold, int permits) {}
 
     private final List<Held> all = new ArrayList<>();
+    private final RecipeRun run;
     private final int capacity;
 
-    Holders(int capacity) {
+    Holders(RecipeRun run, int capacity) {
+      this.run = run;
       this.capacity = capacity;
     }
 
@@ -64,11 +97,69 @@ class HoldSeedsTest {
     void work(Program program, @Nullable Hold hold, int permits) {
       if (hold != null) {
         try (hold) {
-          add(program, hold, permits);
-          program.work();
+          use(program, hold, permits);
         }
       }
     }
+
+    /** Never returns if a loss is not reported, which fails the run. */
+    private void use(Program program, Hold hold, int permits) {
+      add(program, hold, permits);
+      int grants = all.size();
+      AtomicBoolean isReported = new AtomicBoolean();
+      hold.onLost(() -> isReported.set(true));
+      program.work();
+      RARE.count(
+          run.seed, State.GRANT_WHILE_LOST_HOLDER_WORKS, !hold.isHeld() && all.size() > grants);
+      while (hold.isHeld() == isReported.get()) {
+        program.sleep(100);
+      }
+    }
+
+    /** Works under a lock, and returns false if the call did not get it. */
+    boolean work(Program program, DistributedLock lock, LockCall call, int permits)
+        throws InterruptedException {
+      long compacted = run.compactRevision();
+      Hold hold =
+          switch (call) {
+            case ACQUIRE -> lock.acquire();
+            case TRY_ACQUIRE -> run.withTimeout(lock::tryAcquire);
+            case LOCK -> {
+              lock.lock();
+              yield lock.current();
+            }
+            case LOCK_INTERRUPTIBLY -> {
+              lock.lockInterruptibly();
+              yield lock.current();
+            }
+            case TRY_LOCK -> lock.tryLock() ? lock.current() : null;
+            case TRY_LOCK_WITH_TIMEOUT ->
+                run.withTimeout(
+                    time -> lock.tryLock(time.toNanos(), NANOSECONDS) ? lock.current() : null);
+          };
+      RARE.count(
+          run.seed,
+          State.GRANT_AFTER_WAIT_ACROSS_COMPACTION,
+          hold != null && run.compactRevision() > compacted);
+      if (lock.holdCount() == 0) {
+        work(program, hold, permits);
+        return hold != null;
+      }
+      try {
+        lock.lock();
+        lock.unlock();
+        use(program, hold, permits);
+        run.check(
+            lock.holder().isPresent() || !lock.isHeldByCurrentThread(), "a held lock has a holder");
+        return true;
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  static LongStream seeds() {
+    return RecipeRun.chosenSeeds(21, 32);
   }
 
   private static @Nullable Hold acquire(RecipeRun run, DistributedLock lock)
@@ -77,21 +168,22 @@ class HoldSeedsTest {
   }
 
   @ParameterizedTest
-  @MethodSource(RecipeRun.SEEDS)
+  @MethodSource("seeds")
   @QuickTest
   void lock(long seed) {
     try (RecipeRun run = new RecipeRun(seed)) {
-      Holders holders = new Holders(1);
-      run.play(program -> holders.work(program, acquire(run, program.balsa.lock("l")), 1));
+      Holders holders = new Holders(run, 1);
+      Supplier<LockCall> calls = run.swarm(List.of(LockCall.values()));
+      run.play(program -> holders.work(program, program.balsa.lock("l"), calls.get(), 1));
     }
   }
 
   /** Several threads of a process take turns quickly, so that releases carry new waiters. */
   @ParameterizedTest
-  @MethodSource(RecipeRun.SEEDS)
+  @MethodSource("seeds")
   void busyLock(long seed) {
     try (RecipeRun run = new RecipeRun(seed)) {
-      Holders holders = new Holders(1);
+      Holders holders = new Holders(run, 1);
       run.play(program -> {
         Callable<Boolean> burst =
             () -> {
@@ -110,9 +202,11 @@ class HoldSeedsTest {
         var other = program.balsa.async(burst);
         burst.call();
         Throwable failure = other.handle((done, thrown) -> thrown).join();
-        run.check(failure == null || failure instanceof BalsaException, "other thread: " + failure);
+        run.check(
+            !program.isAlive() || failure == null || failure instanceof BalsaException,
+            "other thread: " + failure);
       });
-      List<Change> changes = DataSeedsTest.history(run, "/lock/l/").toList();
+      List<Change> changes = run.history("/lock/l/").toList();
       Set<Long> releases =
           changes.stream()
               .filter(each -> each.after() == null)
@@ -125,39 +219,56 @@ class HoldSeedsTest {
   }
 
   @ParameterizedTest
-  @MethodSource(RecipeRun.SEEDS)
+  @MethodSource("seeds")
   void readWriteLock(long seed) {
     try (RecipeRun run = new RecipeRun(seed)) {
-      Holders holders = new Holders(100);
+      Holders holders = new Holders(run, 100);
+      Supplier<LockCall> calls = run.swarm(List.of(LockCall.values()));
       run.play(program -> {
         DistributedReadWriteLock lock = program.balsa.readWriteLock("l");
         boolean writes = run.random.nextInt(3) == 0;
-        holders.work(
-            program, acquire(run, writes ? lock.writeLock() : lock.readLock()), writes ? 100 : 1);
+        LockCall call = calls.get();
+        boolean worked =
+            holders.work(
+                program, writes ? lock.writeLock() : lock.readLock(), call, writes ? 100 : 1);
+        RARE.count(
+            seed, State.READ_ATTEMPT_MEETS_WRITER, !writes && !worked && call == LockCall.TRY_LOCK);
       });
     }
   }
 
   @ParameterizedTest
-  @MethodSource(RecipeRun.SEEDS)
+  @MethodSource("seeds")
   void semaphore(long seed) {
     try (RecipeRun run = new RecipeRun(seed)) {
-      Holders holders = new Holders(4);
+      int permitsMax = run.random.nextInt(3, 5);
+      run.cluster.member(1).semaphore("s", 9).resize(permitsMax);
+      Holders holders = new Holders(run, permitsMax);
+      Supplier<Consumer<DistributedSemaphore>> others =
+          run.swarm(
+              List.of(
+                  semaphore -> semaphore.resize(run.random.nextInt(3, permitsMax + 1)),
+                  semaphore -> assertThat(semaphore.available()).isBetween(0, permitsMax),
+                  DistributedSemaphore::delete));
       run.play(program -> {
         int permits = 1 + run.random.nextInt(3);
-        DistributedSemaphore semaphore = program.balsa.semaphore("s", 4);
+        DistributedSemaphore semaphore = program.balsa.semaphore("s", 3);
+        if (run.random.nextInt(8) == 0) {
+          others.get().accept(semaphore);
+        }
         Hold hold =
             run.random.nextBoolean()
                 ? semaphore.acquire(permits)
                 : run.withTimeout(timeout -> semaphore.tryAcquire(permits, timeout));
         holders.work(program, hold, permits);
       });
-      assertThat(run.cluster.member(1).semaphore("s", 4).available()).isEqualTo(4);
+      DistributedSemaphore idle = run.cluster.member(1).semaphore("s", 3);
+      assertThat(idle.available()).isEqualTo(idle.permits());
     }
   }
 
   @ParameterizedTest
-  @MethodSource(RecipeRun.SEEDS)
+  @MethodSource("seeds")
   void guardedWrites(long seed) {
     try (RecipeRun run = new RecipeRun(seed)) {
       run.play(program -> {
@@ -165,13 +276,14 @@ class HoldSeedsTest {
           program.balsa.transaction(tx -> {
             tx.require(hold);
             program.work();
+            RARE.count(seed, State.WRITE_FENCED, !hold.isHeld());
             program.balsa.counter("token").within(tx).set(hold.token());
             return true;
           });
         }
       });
       assertThat(
-              DataSeedsTest.history(run, "/counter/token")
+              run.history("/counter/token")
                   .map(change -> Long.valueOf(change.after().value().utf8())))
           .as("no holder writes after the next one")
           .isNotEmpty()
@@ -180,10 +292,11 @@ class HoldSeedsTest {
   }
 
   @ParameterizedTest
-  @MethodSource(RecipeRun.SEEDS)
+  @MethodSource("seeds")
   void election(long seed) {
     try (RecipeRun run = new RecipeRun(seed)) {
       Map<Program, LeaderElection> standing = new LinkedHashMap<>();
+      AtomicInteger names = new AtomicInteger();
       AtomicInteger terms = new AtomicInteger();
       run.always(() ->
           run.check(
@@ -195,7 +308,10 @@ class HoldSeedsTest {
       run.play(program -> {
         AtomicLong told = new AtomicLong();
         AtomicBoolean isInCallback = new AtomicBoolean();
-        try (LeaderElection election = program.balsa.election("e").campaign()) {
+        String name = "candidate " + names.incrementAndGet();
+        AtomicReference<String> announced = new AtomicReference<>();
+        try (LeaderElection election = program.balsa.election("e").campaign(name)) {
+          election.onLeaderChange(leader -> announced.set(leader.orElse("")));
           standing.put(program, election);
           election.onFollower(
               token -> run.check(told.getAndSet(0) == token, "callbacks alternate"));
@@ -206,11 +322,27 @@ class HoldSeedsTest {
             try {
               program.work();
             } finally {
+              RARE.count(seed, State.TERM_ENDS_DURING_CALLBACK, !hold.isHeld());
               isInCallback.set(false);
             }
           });
-          for (int i = 0; i < 2 && run.withTimeout(election::waitUntilLeader) != null; i++) {
+          for (int i = 0; i < 2; i++) {
+            Hold hold =
+                run.random.nextInt(4) == 0
+                    ? election.waitUntilLeader()
+                    : run.withTimeout(
+                        timeout -> program.unlessClosed(election.waitUntilLeader(timeout)));
+            if (hold == null) {
+              break;
+            }
             program.work();
+            boolean isFirst =
+                election.leader().equals(Optional.of(name))
+                    && election.candidates().indexOf(name) == 0;
+            run.check(isFirst || !hold.isHeld(), "the leader is the first candidate");
+            while (hold.isHeld() && !name.equals(announced.get())) {
+              program.sleep(100);
+            }
             election.resign();
           }
           // Closing waits only one second for a callback.
@@ -225,7 +357,7 @@ class HoldSeedsTest {
   }
 
   @ParameterizedTest
-  @MethodSource(RecipeRun.SEEDS)
+  @MethodSource("seeds")
   void barrier(long seed) {
     int parties = 7;
     try (RecipeRun run = new RecipeRun(seed)) {
@@ -236,6 +368,10 @@ class HoldSeedsTest {
       run.play(program -> {
         most.put(program, 0L);
         long present = most.keySet().stream().filter(Program::isAlive).count();
+        RARE.count(
+            seed,
+            State.DEAD_PARTY_WOULD_COMPLETE_ROUND,
+            present < parties && keys(run, "/barrier/b/") + 1 >= parties);
         most.replaceAll((party, before) -> Math.max(before, present));
         try {
           long round =
@@ -255,7 +391,7 @@ class HoldSeedsTest {
   }
 
   @ParameterizedTest
-  @MethodSource(RecipeRun.SEEDS)
+  @MethodSource("seeds")
   void deliveries(long seed) throws InterruptedException {
     try (RecipeRun run = new RecipeRun(seed)) {
       AtomicLong next = new AtomicLong();
@@ -272,8 +408,12 @@ class HoldSeedsTest {
         }
         try (Delivery<Long> job = run.withTimeout(queue::receive)) {
           if (job != null) {
-            holders.computeIfAbsent(job.value(), first -> new Holders(1)).add(program, job, 1);
-            program.sleep(500);
+            holders.computeIfAbsent(job.value(), first -> new Holders(run, 1)).add(program, job, 1);
+            assertThat(job.attempt())
+                .as("each delivery is an attempt")
+                .isGreaterThanOrEqualTo(holders.get(job.value()).all.size());
+            program.work();
+            RARE.count(seed, State.DELIVERY_LOST, !job.isHeld());
             if (run.random.nextInt(4) > 0) {
               ship(program, job);
             } else if (run.random.nextBoolean()) {
@@ -293,6 +433,14 @@ class HoldSeedsTest {
           .doesNotHaveDuplicates()
           .containsAll(completed);
     }
+  }
+
+  /** Returns the number of keys with a prefix that have a lease. */
+  private static int keys(RecipeRun run, String prefix) {
+    ToIntFunction<KeyValue> leased = pair -> pair == null || pair.lease() == 0 ? 0 : 1;
+    return run.history(prefix)
+        .mapToInt(each -> leased.applyAsInt(each.after()) - leased.applyAsInt(each.before()))
+        .sum();
   }
 
   private static void ship(Program program, Delivery<Long> job) {

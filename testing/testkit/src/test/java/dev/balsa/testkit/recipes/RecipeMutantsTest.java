@@ -97,6 +97,13 @@ class RecipeMutantsTest {
               "StateSeedsTest.keyHasOneOwnerAndEveryOwnerHasItsTurn",
               "earlier owners have lost the key"),
           new Bug(
+              "a standby registration misses a compacted deletion",
+              RECIPES + "registration/RegisteredKeys",
+              "hasLoaded = true;",
+              "",
+              "WaitSeedsTest.waitEndsAfterItsEvent",
+              "every waiter is served"),
+          new Bug(
               "a follower keeps deleted keys after a reload",
               RECIPES + "data/StateWatcher",
               "changes.take(elements::clear)",

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.Balsa;
 import dev.balsa.exception.LockLostException;
-import dev.balsa.internal.remote.RemoteBalsa;
-import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.Registration;
@@ -23,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -60,9 +59,14 @@ class StateSeedsTest {
     try (RecipeRun run = new RecipeRun(seed)) {
       Map<String, List<Owner>> owners = new HashMap<>();
       AtomicLong values = new AtomicLong();
+      Supplier<String> keys = run.swarm(List.of("k0", "k1", "k2"));
       run.play(program -> {
-        String key = "k" + run.random.nextInt(3);
-        try (var registration = map(program.balsa).register(key, values.incrementAndGet())) {
+        String key = keys.get();
+        long initial = values.incrementAndGet();
+        try (var registration =
+            run.random.nextBoolean()
+                ? map(program.balsa).register(key, initial)
+                : map(program.balsa).registerInBackground(key, initial)) {
           if (run.random.nextInt(4) == 0) {
             return; // Gives up, also while waiting or after an unknown outcome.
           }
@@ -77,6 +81,9 @@ class StateSeedsTest {
           long value = values.incrementAndGet();
           registration.set(value);
           awaitValue(program, key, value);
+          run.check(
+              !registration.terminated().isDone() || !program.isAlive(),
+              "no fault ends a registration");
         }
       });
       assertThat(map(run.cluster.member(1)).all()).isEmpty();
@@ -109,12 +116,12 @@ class StateSeedsTest {
       });
       for (int key = 0; key < 3; key++) {
         assertThat(
-                DataSeedsTest.history(run, "/counter/k" + key)
+                run.history("/counter/k" + key)
                     .map(change -> Long.valueOf(change.after().value().utf8())))
             .as("no owner writes after the next one")
             .isSorted();
       }
-      assertThat(DataSeedsTest.history(run, "/counter/k")).isNotEmpty();
+      assertThat(run.history("/counter/k")).isNotEmpty();
     }
   }
 
@@ -189,6 +196,8 @@ class StateSeedsTest {
     }
 
     void close() {
+      subscriptions.forEach(each ->
+          run.check(!each.terminated().isCompletedExceptionally(), "no fault ends a subscription"));
       subscriptions.forEach(Subscription::close);
       isClosed = true;
     }
@@ -208,8 +217,8 @@ class StateSeedsTest {
           }
         }
         acknowledged.accumulateAndGet(write(program.balsa), Math::max);
-        if (program.balsa instanceof RemoteBalsa client && run.random.nextInt(3) == 0) {
-          var unused = client.backend().writeIdempotent(new CompactionRequest(run.revision()));
+        if (run.random.nextInt(7) == 0) {
+          run.compact();
         }
       });
       long last = map(run.cluster.member(1)).get("writes");

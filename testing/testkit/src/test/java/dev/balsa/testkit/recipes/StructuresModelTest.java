@@ -20,6 +20,7 @@ import dev.balsa.recipes.Transaction;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
+import dev.balsa.testing.RareStates;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testkit.Rival;
 import dev.balsa.testkit.SeededClusters;
@@ -36,6 +37,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -44,10 +46,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -69,8 +74,7 @@ class StructuresModelTest {
   /** A transaction that counts the elements reads them all, and may read only 127 keys. */
   private static final int ELEMENTS_MAX = 40;
 
-  private static final Predicate<String> CLEARS =
-      Pattern.compile("^(map|set|deque|queue)\\.clear").asPredicate();
+  private static final int ROUNDS_PER_SUBSET = 10;
 
   /** One call for each way in which a structure can change. */
   private static final Predicate<String> CHANGES =
@@ -99,8 +103,19 @@ class StructuresModelTest {
 
   private record Outcome(Step step, List<String> results) {}
 
+  private enum State {
+    TRANSACTION_RUNS_THREE_TIMES,
+    CALL_AFTER_CLEAR_IN_TRANSACTION,
+    POLL_AFTER_ADD_TO_EMPTY_DEQUE,
+    COMPUTE_OF_EXPIRING_ENTRY,
+    COLLECTIONS_FILL_UP
+  }
+
+  @RegisterExtension static final RareStates<State> RARE = new RareStates<>(State.class);
+
   private final Set<Method> called = new HashSet<>();
   private SplittableRandom random = new SplittableRandom(0);
+  private long seed;
 
   static LongStream seeds() {
     return Seeds.take(Effort.choose(1, 3, 200));
@@ -109,6 +124,7 @@ class StructuresModelTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void concurrentStepsEqualTheirCallsOneAfterAnother(long seed) {
+    this.seed = seed;
     random = new SplittableRandom(seed);
     try (TestCluster cluster = SeededClusters.start(3, seed)) {
       List<Balsa> instances =
@@ -119,12 +135,13 @@ class StructuresModelTest {
         var unused = instance.map(NAME, Long.class).listen(heard.getLast()::add);
       }
       StructuresModel model = new StructuresModel();
+      List<Integer> kinds = List.of();
       for (int round = 0; round < ROUNDS; round++) {
-        // Steps conflict only if they use the same structure.
-        String focus = any(List.of("", "", "map", "map", "deque", "counter", "queue"));
+        kinds = round % ROUNDS_PER_SUBSET == 0 ? drawKinds() : kinds;
         List<CompletableFuture<Outcome>> running = new ArrayList<>();
         for (Balsa instance : instances) {
-          Step step = drawStep(focus);
+          Step step = drawStep(kinds);
+          countStates(step, model);
           running.add(instance.async(() -> take(instance, step)));
         }
         List<Outcome> outcomes = running.stream().map(CompletableFuture::join).toList();
@@ -141,6 +158,7 @@ class StructuresModelTest {
         heard.forEach(List::clear);
         model = found;
         if (model.deque.size() + model.queue.size() + model.delayedElements > ELEMENTS_MAX) {
+          RARE.count(seed, State.COLLECTIONS_FILL_UP, true);
           structures(instances.getFirst()).deque().clear();
           structures(instances.getFirst()).queue().clear();
           model.deque.clear();
@@ -225,18 +243,48 @@ class StructuresModelTest {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  private Step drawStep(String focus) {
-    boolean isTransaction = random.nextBoolean();
-    Place excluded = isTransaction ? Place.ALONE : Place.IN_TRANSACTION;
-    List<Call> calls = new ArrayList<>();
-    for (int left = isTransaction ? random.nextInt(1, 7) : 1; left > 0; left--) {
-      calls.add(
-          any(
-              StructureCalls.draw(random).stream()
-                  .filter(each -> each.place() != excluded && each.name().contains(focus))
-                  // Collections are seldom cleared, so that they fill up.
-                  .filter(each -> !CLEARS.test(each.name()) || random.nextInt(3) == 0)
-                  .toList()));
+  /** Draws a subset of the calls, as their positions in {@link StructureCalls#draw}. */
+  private List<Integer> drawKinds() {
+    // Steps conflict only if they use the same structure.
+    String focus =
+        any(List.of("", "", "map", "map", "deque", "deque", "counter", "queue", "set.", "value."));
+    List<Call> calls = StructureCalls.draw(random);
+    return Seeds.subset(
+        random,
+        IntStream.range(0, calls.size())
+            .filter(i -> calls.get(i).name().toLowerCase(Locale.ROOT).contains(focus))
+            .boxed()
+            .toList());
+  }
+
+  private void countStates(Step step, StructuresModel before) {
+    String calls = step.calls.stream().map(Call::name).collect(joining(";", ";", ""));
+    RARE.count(
+        seed,
+        State.CALL_AFTER_CLEAR_IN_TRANSACTION,
+        calls.matches(".*;(map|set|deque).clear.*;\\1.*"));
+    RARE.count(
+        seed,
+        State.POLL_AFTER_ADD_TO_EMPTY_DEQUE,
+        before.deque.isEmpty() && calls.matches(".*deque.add.*deque.poll.*"));
+    before.hoursToLive.forEach((key, hours) ->
+        RARE.count(
+            seed,
+            State.COMPUTE_OF_EXPIRING_ENTRY,
+            hours > 0 && calls.contains("map.compute (key " + key + ",")));
+  }
+
+  private Step drawStep(List<Integer> kinds) {
+    Supplier<Call> draw = () -> StructureCalls.draw(random).get(any(kinds));
+    List<Call> calls = new ArrayList<>(List.of(draw.get()));
+    Place place = calls.getFirst().place();
+    boolean isTransaction =
+        place == Place.ANYWHERE ? random.nextBoolean() : place == Place.IN_TRANSACTION;
+    if (isTransaction) {
+      Stream.generate(draw)
+          .filter(each -> each.place() != Place.ALONE)
+          .limit(random.nextInt(6))
+          .forEach(calls::add);
     }
     return new Step(calls, isTransaction, isTransaction && random.nextInt(10) == 0);
   }
@@ -246,7 +294,11 @@ class StructuresModelTest {
     List<String> results = new ArrayList<>();
     try {
       if (step.isTransaction) {
-        balsa.runInTransaction(tx -> make(step, within(tx, structures), results));
+        int[] runs = {0};
+        balsa.runInTransaction(tx -> {
+          RARE.count(seed, State.TRANSACTION_RUNS_THREE_TIMES, ++runs[0] == 3);
+          make(step, within(tx, structures), results);
+        });
       } else {
         make(step, structures, results);
       }
