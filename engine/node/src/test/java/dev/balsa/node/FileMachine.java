@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,9 @@ public class FileMachine extends ListMachine implements FileBackedState {
 
   /** The number of files above which the two oldest are merged. */
   public volatile int filesMax = 2;
+
+  /** While this is set, the steps of a spill make no progress. */
+  public volatile boolean delaysSpills;
 
   private final List<String> memory = new ArrayList<>();
   private @Nullable StateFiles opened;
@@ -147,7 +151,7 @@ public class FileMachine extends ListMachine implements FileBackedState {
 
   @Override
   public synchronized FileJob spill() {
-    return new Spill(spilled, List.copyOf(memory));
+    return new Spill(spilled, List.copyOf(memory), () -> delaysSpills);
   }
 
   @Override
@@ -156,9 +160,13 @@ public class FileMachine extends ListMachine implements FileBackedState {
     return isDue ? new Merge(files()) : null;
   }
 
-  private record Spill(int first, List<String> commands) implements FileJob {
+  private record Spill(int first, List<String> commands, BooleanSupplier isDelayed)
+      implements FileJob {
     @Override
     public boolean step(NewFiles out) throws IOException {
+      if (isDelayed.getAsBoolean()) {
+        return true;
+      }
       if (!commands.isEmpty()) {
         write(out, first, commands);
       }

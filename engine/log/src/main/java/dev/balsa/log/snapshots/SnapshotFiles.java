@@ -75,6 +75,11 @@ public final class SnapshotFiles {
     return directory.corruptFiles().stream().anyMatch(file -> directory.isListed(file.name()));
   }
 
+  /** Returns whether a file of the given list is known to be corrupt. */
+  boolean hasCorruptFile(FileList list) {
+    return directory.corruptFiles().stream().anyMatch(file -> list.names().contains(file.name()));
+  }
+
   /** Returns the directory of all state files, listed or not. */
   public StateDirectory directory() {
     return directory;

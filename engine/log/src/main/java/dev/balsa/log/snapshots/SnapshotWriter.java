@@ -79,7 +79,8 @@ public final class SnapshotWriter extends OutputStream {
 
   /**
    * Syncs and verifies the snapshot, and replaces older snapshots with it. If a newer snapshot
-   * exists, this one is deleted instead.
+   * exists, this one is deleted instead. It is also deleted if it lists a corrupt file and an
+   * intact snapshot of the same entry exists.
    *
    * @throws dev.balsa.log.DiskFullException see {@link #write(byte[], int, int)}
    * @throws dev.balsa.log.CorruptSnapshotException if verification fails; the snapshot does not

@@ -227,8 +227,9 @@ public final class Snapshots {
   }
 
   /**
-   * Renames a verified, durable file to its final name, or deletes it if a newer snapshot exists.
-   * The list of its files, if any, becomes durable first (rule F2).
+   * Renames a verified, durable file to its final name, or deletes it if the latest snapshot
+   * {@linkplain #supersedes supersedes} it. The list of its files, if any, becomes durable first
+   * (rule F2).
    */
   void install(
       String draftName,
@@ -239,7 +240,7 @@ public final class Snapshots {
       throws IOException {
     synchronized (committing) {
       SnapshotMeta before = newest();
-      if (before != null && before.index() > meta.index()) {
+      if (before != null && supersedes(before, meta, list)) {
         disk.delete(draftName);
         return;
       }
@@ -258,6 +259,17 @@ public final class Snapshots {
         disk.delete(SnapshotHeader.fileName(Objects.requireNonNull(before)));
       }
     }
+  }
+
+  /**
+   * Returns whether to keep the latest snapshot instead of a new one. A local snapshot may end just
+   * after a repair has received one of the same entry, and must not bring the corrupt file back.
+   */
+  private boolean supersedes(SnapshotMeta latest, SnapshotMeta meta, @Nullable FileList list) {
+    if (latest.index() != meta.index()) {
+      return latest.index() > meta.index();
+    }
+    return list != null && files.hasCorruptFile(list) && !files.isCorrupt();
   }
 
   /**

@@ -41,12 +41,14 @@ class StateFilesClusterTest {
   private final Set<Long> indexesSent = new HashSet<>();
   private SteppedCluster cluster;
   private long fileBytesSent;
+  private int offersSent;
 
   private void start(int size, SnapshotLimits limits) {
     cluster = new SteppedCluster(directory, size, 4711, limits, 16, id -> withoutMerges());
     cluster.network.watch(message -> {
       if (message instanceof SnapshotChunk chunk) {
         indexesSent.add(chunk.meta().index());
+        offersSent += chunk.position() == 0 ? 1 : 0;
         boolean isFile = chunk.position() >= chunk.sizes().filesPosition();
         fileBytesSent += isFile ? chunk.bytes().length() : 0;
       }
@@ -213,6 +215,36 @@ class StateFilesClusterTest {
     // No member has a snapshot of the last two commands yet.
     awaitRepair(follower);
     assertThat(firstFile(follower)).exists();
+  }
+
+  /** The local snapshot has the same last entry as the received one, but lists the corrupt file. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5})
+  void repairNeedsOneTransferWheneverALocalSnapshotEnds(int turnsAfterFirstChunk)
+      throws IOException {
+    start(3, LIMITS);
+    write(cluster.leader(), 6, 1);
+    Member follower = cluster.follower();
+    awaitState(follower);
+    FileMachine machine = (FileMachine) follower.machine();
+    machine.delaysSpills = true;
+    CompletableFuture<Long> local = follower.node().takeSnapshot();
+    corrupt(firstFile(follower));
+    // The cluster does not settle during a spill.
+    for (int turn = 0; turn < 1000 && indexesSent.isEmpty(); turn++) {
+      cluster.clock.advanceMillis(10);
+      cluster.turn();
+    }
+    assertThat(indexesSent).containsExactly(local.resultNow());
+    for (int turn = 0; turn < turnsAfterFirstChunk; turn++) {
+      cluster.turn();
+    }
+    machine.delaysSpills = false;
+    awaitRepair(follower);
+    assertThat(offersSent).isOne();
+
+    cluster.kill(follower.id());
+    awaitState(cluster.start(follower.id()));
   }
 
   @Test
