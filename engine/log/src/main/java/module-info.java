@@ -1,6 +1,8 @@
 /** The durable log. */
 @SuppressWarnings("module") // the targets of qualified exports are compiled later
 module dev.balsa.log {
+  requires static io.soabase.recordbuilder.core;
+  requires static java.compiler; // for @Generated
   requires static java.logging;
   requires static org.jspecify;
   requires transitive dev.balsa.core;

@@ -1,6 +1,8 @@
 /** The peer transport. */
 @SuppressWarnings("module") // the targets of qualified exports are compiled later
 module dev.balsa.net {
+  requires static io.soabase.recordbuilder.core;
+  requires static java.compiler; // for @Generated
   requires static org.jspecify;
   requires transitive dev.balsa.node;
   requires java.naming;

@@ -89,19 +89,9 @@ record BalsaContestant(
   }
 
   private static NetLimits netLimits(int idleMillisMin) {
-    NetLimits limits = NetLimits.DEFAULT;
-    NetLimits.Timeouts timeouts = limits.timeouts();
-    return new NetLimits(
-        limits.sizes(),
-        new NetLimits.Timeouts(
-            timeouts.overtakeMillis(),
-            timeouts.connectMillis(),
-            timeouts.handshakeMillis(),
-            timeouts.pingMillis(),
-            Math.max(idleMillisMin, timeouts.idleMillis()),
-            timeouts.closeMillis()),
-        limits.retries(),
-        limits.handshakes());
+    NetLimits.Timeouts timeouts = NetLimits.DEFAULT.timeouts();
+    return NetLimits.DEFAULT.withTimeouts(
+        timeouts.withIdleMillis(Math.max(idleMillisMin, timeouts.idleMillis())));
   }
 
   @Override

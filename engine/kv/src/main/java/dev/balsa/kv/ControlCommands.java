@@ -135,6 +135,7 @@ final class ControlCommands {
   }
 
   /** Completes a {@link RestoreRequest} when the first leader starts its term. */
+  @SuppressWarnings("NullAway") // the generated method lacks the component's @Nullable
   void completeRestore(RestoreRequest request, long term) {
     if (!request.keepsRevision()) {
       long unbumped = before.revision() - request.revisionBump().orElse(0);

@@ -16,6 +16,7 @@ import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.tree.ImmutableTreeMap;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param restoring the restore that is completed when the next term starts, if there is one
  */
+@RecordBuilder
 record ControlState(
     LogTime logTime,
     Leases leases,
@@ -34,7 +36,8 @@ record ControlState(
     ImmutableTreeMap<Long, MemberAttributes> members,
     AuthState auth,
     ImmutableTreeMap<Long, QuotaRequest> quotas,
-    @Nullable RestoreRequest restoring) {
+    @Nullable RestoreRequest restoring)
+    implements ControlStateBuilder.With {
   static final ControlState EMPTY =
       new ControlState(
           new LogTime(0, 0),
@@ -55,18 +58,9 @@ record ControlState(
   /** Returns the state after a tick that advances log time, before anything expires. */
   ControlState advanced(TickRequest tick, long millis) {
     long from = tick.fromMillis();
-    return new ControlState(
-        new LogTime(millis, from),
-        tick.isLong() ? leases.restarted(from, millis) : leases,
-        alarms,
-        members,
-        tick.isLong() ? auth.withTokensRestarted(from, millis) : auth,
-        quotas,
-        restoring);
-  }
-
-  ControlState withLeases(Leases newLeases) {
-    return new ControlState(logTime, newLeases, alarms, members, auth, quotas, restoring);
+    return withLogTime(new LogTime(millis, from))
+        .withLeases(tick.isLong() ? leases.restarted(from, millis) : leases)
+        .withAuth(tick.isLong() ? auth.withTokensRestarted(from, millis) : auth);
   }
 
   ControlState withAlarm(Alarm alarm, boolean raised) {
@@ -77,41 +71,18 @@ record ControlState(
     if (!changed.remove(alarm)) {
       changed.add(alarm);
     }
-    return new ControlState(
-        logTime, leases, List.copyOf(changed), members, auth, quotas, restoring);
+    return withAlarms(List.copyOf(changed));
   }
 
   ControlState withMember(MemberAttributes member) {
-    return new ControlState(
-        logTime,
-        leases,
-        alarms,
-        member.isEmpty() ? members.without(member.id()) : members.with(member.id(), member),
-        auth,
-        quotas,
-        restoring);
-  }
-
-  ControlState withAuth(AuthState newAuth) {
-    return new ControlState(logTime, leases, alarms, members, newAuth, quotas, restoring);
+    return withMembers(
+        member.isEmpty() ? members.without(member.id()) : members.with(member.id(), member));
   }
 
   ControlState withQuota(QuotaRequest quota) {
     long member = quota.member();
-    return new ControlState(
-        logTime,
-        leases,
-        alarms,
-        members,
-        auth,
-        quota.quotaBytes() == QuotaRequest.NONE
-            ? quotas.without(member)
-            : quotas.with(member, quota),
-        restoring);
-  }
-
-  ControlState withRestoring(@Nullable RestoreRequest newRestoring) {
-    return new ControlState(logTime, leases, alarms, members, auth, quotas, newRestoring);
+    boolean isDeletion = quota.quotaBytes() == QuotaRequest.NONE;
+    return withQuotas(isDeletion ? quotas.without(member) : quotas.with(member, quota));
   }
 
   long quotaBytes() {

@@ -1,6 +1,7 @@
 package dev.balsa.log;
 
 import dev.balsa.core.Check;
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
  * The sizes and limits of a log. Existing files record their own sizes, so every value except
@@ -19,13 +20,15 @@ import dev.balsa.core.Check;
  * @param snapshotChunkBytes the maximum size of a checksummed snapshot chunk; 512 bytes to 1 MiB;
  *     the default is 64 KiB
  */
+@RecordBuilder
 public record LogSettings(
     int segmentBytes,
     int recordBytesMax,
     int batchBytesMax,
     long tailBytesMax,
     long owner,
-    int snapshotChunkBytes) {
+    int snapshotChunkBytes)
+    implements LogSettingsBuilder.With {
   /**
    * Overhead of a segment with one payload: the segment header, end mark, batch header, and record
    * header.
@@ -80,26 +83,12 @@ public record LogSettings(
 
   /** Returns a copy with the given segment size and maximum payload size. */
   public LogSettings withSizes(int newSegmentBytes, int newRecordBytesMax) {
-    return new LogSettings(
-        newSegmentBytes, newRecordBytesMax, batchBytesMax, tailBytesMax, owner, snapshotChunkBytes);
+    return with().segmentBytes(newSegmentBytes).recordBytesMax(newRecordBytesMax).build();
   }
 
   /** Returns a copy with the given maximum batch size and entry cache size. */
   public LogSettings withMemory(int newBatchBytesMax, long newTailBytesMax) {
-    return new LogSettings(
-        segmentBytes, recordBytesMax, newBatchBytesMax, newTailBytesMax, owner, snapshotChunkBytes);
-  }
-
-  /** Returns a copy with the given data directory ID. */
-  public LogSettings withOwner(long newOwner) {
-    return new LogSettings(
-        segmentBytes, recordBytesMax, batchBytesMax, tailBytesMax, newOwner, snapshotChunkBytes);
-  }
-
-  /** Returns a copy with the given maximum snapshot chunk size. */
-  public LogSettings withSnapshotChunkBytes(int newSnapshotChunkBytes) {
-    return new LogSettings(
-        segmentBytes, recordBytesMax, batchBytesMax, tailBytesMax, owner, newSnapshotChunkBytes);
+    return withBatchBytesMax(newBatchBytesMax).withTailBytesMax(newTailBytesMax);
   }
 
   /** Returns the size of the largest payload that fits in a segment of the given size. */

@@ -1,12 +1,15 @@
 package dev.balsa.net;
 
 import dev.balsa.core.Check;
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
  * The limits and timeouts of the transport. The constructor of each nested record throws {@link
  * IllegalArgumentException} if a value is out of range.
  */
-public record NetLimits(Sizes sizes, Timeouts timeouts, Retries retries, Handshakes handshakes) {
+@RecordBuilder
+public record NetLimits(Sizes sizes, Timeouts timeouts, Retries retries, Handshakes handshakes)
+    implements NetLimitsBuilder.With {
   /** The smallest frame size or message size that a peer may announce. */
   public static final int FRAME_BYTES_MIN = 1 << 10;
 
@@ -71,13 +74,15 @@ public record NetLimits(Sizes sizes, Timeouts timeouts, Retries retries, Handsha
    * @param closeMillis the timeout for {@code TcpTransport.close}; 10 to 600,000; the default is
    *     2,000
    */
+  @RecordBuilder
   public record Timeouts(
       int overtakeMillis,
       int connectMillis,
       int handshakeMillis,
       int pingMillis,
       int idleMillis,
-      int closeMillis) {
+      int closeMillis)
+      implements NetLimitsTimeoutsBuilder.With {
     /** Validates the ranges. */
     public Timeouts {
       Check.range("overtakeMillis", overtakeMillis, 0, 60_000);
@@ -127,7 +132,6 @@ public record NetLimits(Sizes sizes, Timeouts timeouts, Retries retries, Handsha
 
   /** Returns a copy with the given maximum sizes of a message and of the queued bulk messages. */
   public NetLimits withMessageBytes(int messageBytesMax, long bulkBytesMax) {
-    Sizes changed = new Sizes(messageBytesMax, bulkBytesMax, sizes.urgentBytesMax);
-    return new NetLimits(changed, timeouts, retries, handshakes);
+    return withSizes(new Sizes(messageBytesMax, bulkBytesMax, sizes.urgentBytesMax));
   }
 }

@@ -4,6 +4,7 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.Build;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.HashMap;
@@ -29,6 +30,8 @@ import java.util.stream.Collectors;
  * @param build this member's build, which must be that of its node; {@link Build#current()} by
  *     default
  */
+@RecordBuilder
+@RecordBuilder.Options(buildMethodName = "create") // a component is named build
 public record NetSettings(
     Identity identity,
     InetSocketAddress bind,
@@ -37,7 +40,8 @@ public record NetSettings(
     Security security,
     String cluster,
     List<KnownPeer> known,
-    Build build) {
+    Build build)
+    implements NetSettingsBuilder.With {
   /**
    * Validates the settings without accessing the network.
    *
@@ -106,15 +110,7 @@ public record NetSettings(
   /** Returns loopback-only settings with the default limits, and one address for each peer. */
   public static NetSettings of(
       Identity identity, InetSocketAddress bind, Map<Long, InetSocketAddress> peers) {
-    return new NetSettings(
-        identity,
-        bind,
-        listed(peers),
-        NetLimits.DEFAULT,
-        new Security.LoopbackOnly(),
-        "",
-        List.of(),
-        Build.current());
+    return of(identity, bind, listed(peers), new Security.LoopbackOnly(), "");
   }
 
   /**
@@ -130,20 +126,5 @@ public record NetSettings(
       String cluster) {
     return new NetSettings(
         identity, bind, peers, NetLimits.DEFAULT, security, cluster, List.of(), Build.current());
-  }
-
-  /** Returns a copy with the given limits. */
-  public NetSettings withLimits(NetLimits newLimits) {
-    return new NetSettings(identity, bind, peers, newLimits, security, cluster, known, build);
-  }
-
-  /** Returns a copy with the given known peers. */
-  public NetSettings withKnown(List<KnownPeer> newKnown) {
-    return new NetSettings(identity, bind, peers, limits, security, cluster, newKnown, build);
-  }
-
-  /** Returns a copy with the given build. */
-  public NetSettings withBuild(Build newBuild) {
-    return new NetSettings(identity, bind, peers, limits, security, cluster, known, newBuild);
   }
 }

@@ -76,24 +76,13 @@ final class SimulatedMembers {
     boolean hasTimes = !settings.consensus().equals(MemberSettings.DEFAULT.consensus());
     boolean hasTimeouts = !settings.node().equals(MemberSettings.DEFAULT.node());
     Settings core = settings.consensus();
-    return new Plan(
-        plan.seed(),
-        plan.configuration(),
+    Settings consensus =
         hasTimes
             ? plan.consensus().withTimes(core.electionTimeoutMillis(), core.heartbeatMillis())
-            : plan.consensus(),
-        hasTimeouts ? settings.node() : plan.limits(),
-        plan.snapshots(),
-        plan.log(),
-        plan.network(),
-        plan.disk(),
-        plan.workload(),
-        plan.faults(),
-        plan.leadership(),
-        new MembershipPlan(TestCluster.MEMBERS_MAX, 0, false),
-        plan.clockSkew(),
-        plan.turnDelayNanos(),
-        plan.safetyNanos());
+            : plan.consensus();
+    return plan.withConsensus(consensus)
+        .withLimits(hasTimeouts ? settings.node() : plan.limits())
+        .withMembership(new MembershipPlan(TestCluster.MEMBERS_MAX, 0, false));
   }
 
   /** Converts an application's options, and rejects those that the simulation would ignore. */

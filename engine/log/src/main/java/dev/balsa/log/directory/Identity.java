@@ -1,5 +1,6 @@
 package dev.balsa.log.directory;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 
 /**
@@ -15,13 +16,15 @@ import java.util.List;
  *     starts, newest first, or 0 if unknown; detects a clone with the same boot counter
  * @param bootstrapId the cluster's {@link Bootstrap#id}, or 0 until this member joins a cluster
  */
+@RecordBuilder
 public record Identity(
     long clusterId,
     long memberId,
     long directoryId,
     long bootCounter,
     List<Long> incarnations,
-    long bootstrapId) {
+    long bootstrapId)
+    implements IdentityBuilder.With {
   /** Maximum number of stored incarnation IDs. */
   public static final int INCARNATIONS_MAX = 32;
 
@@ -43,12 +46,6 @@ public record Identity(
   /** Creates an identity without incarnation IDs. */
   public Identity(long clusterId, long memberId, long directoryId, long bootCounter) {
     this(clusterId, memberId, directoryId, bootCounter, List.of());
-  }
-
-  /** Returns a copy with the given bootstrap ID. */
-  public Identity withBootstrapId(long newBootstrapId) {
-    return new Identity(
-        clusterId, memberId, directoryId, bootCounter, incarnations, newBootstrapId);
   }
 
   /** Returns the ID reported to clients: the bootstrap ID, or 0 if this member has none yet. */

@@ -189,7 +189,7 @@ final class IdentityFile {
               "this member belongs to the cluster with bootstrap ID %016x, not %016x",
               own, bootstrapId));
     }
-    writeBoth(newest.with(in(newest.identity(), newest.identity().clusterId(), bootstrapId)));
+    writeBoth(newest.withIdentity(newest.identity().withBootstrapId(bootstrapId)));
   }
 
   synchronized List<Address> startedWith() {
@@ -235,13 +235,14 @@ final class IdentityFile {
   }
 
   synchronized void fence(FencedDirectory fencedDirectory) throws IOException {
-    writeBoth(newest.withFence(fencedDirectory));
+    writeBoth(newest.withFencedDirectory(fencedDirectory));
   }
 
   /**
    * Moves this member to a new cluster that no other member belongs to. The same write lifts a
    * fence, so that no crash leaves a fenced member able to start in its former cluster.
    */
+  @SuppressWarnings("NullAway") // the generated method lacks the component's @Nullable
   synchronized void recover(long clusterId, List<Long> voters, LongSupplier random)
       throws IOException {
     Identity last = newest.identity();
@@ -249,21 +250,11 @@ final class IdentityFile {
         Bootstrap.unformed(clusterId, List.of(last.memberId()), List.of(random.getAsLong()));
     writeBoth(
         newest
-            .with(in(last, clusterId, bootstrap.id()))
+            .withIdentity(last.withClusterId(clusterId).withBootstrapId(bootstrap.id()))
             .withInitialVoters(voters)
-            .withFence(null)
+            .withFencedDirectory(null)
             .withStartedWith(List.of())
             .withPeers(List.of()));
-  }
-
-  private static Identity in(Identity identity, long clusterId, long bootstrapId) {
-    return new Identity(
-        clusterId,
-        identity.memberId(),
-        identity.directoryId(),
-        identity.bootCounter(),
-        identity.incarnations(),
-        bootstrapId);
   }
 
   /**
@@ -288,15 +279,9 @@ final class IdentityFile {
     }
     // Zero means unknown.
     incarnations.addFirst(random.getAsLong() | 1);
-    Identity next =
-        new Identity(
-            last.clusterId(),
-            last.memberId(),
-            last.directoryId(),
-            last.bootCounter() + step,
-            incarnations.subList(0, Math.min(incarnations.size(), Identity.INCARNATIONS_MAX)),
-            last.bootstrapId());
-    IdentitySlot started = newest.with(next).withLogCreated(logMade || newest.logCreated());
+    List<Long> kept = incarnations.stream().limit(Identity.INCARNATIONS_MAX).toList();
+    Identity next = last.withBootCounter(last.bootCounter() + step).withIncarnations(kept);
+    IdentitySlot started = newest.withIdentity(next).withLogCreated(logMade || newest.logCreated());
     write(started, otherIntact);
     if (!otherIntact) {
       // Write both slots, so that the counter cannot repeat if one is corrupted later.
@@ -316,7 +301,7 @@ final class IdentityFile {
   private void write(IdentitySlot slot, boolean inPlace) throws IOException {
     int target = 1 - currentSlot;
     String name = NAMES.get(target);
-    IdentitySlot next = slot.generation(newest.generation() + 1);
+    IdentitySlot next = slot.withGeneration(newest.generation() + 1);
     if (!inPlace && disk.list().contains(name)) {
       disk.delete(name);
     }

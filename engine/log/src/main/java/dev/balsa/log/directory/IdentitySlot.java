@@ -4,6 +4,7 @@ import dev.balsa.core.Check;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Configuration.Address;
 import dev.balsa.log.disk.Checksum;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param peers the known peers, oldest first
  * @param aliases see {@link Bootstrap#aliases}
  */
+@RecordBuilder
 record IdentitySlot(
     int level,
     long generation,
@@ -34,7 +36,8 @@ record IdentitySlot(
     boolean logCreated,
     @Nullable FencedDirectory fencedDirectory,
     List<KnownPeer> peers,
-    List<Long> aliases) {
+    List<Long> aliases)
+    implements IdentitySlotBuilder.With {
   /*
    * Layout, big-endian: 0 "BALSAIDT", 8 checksum of the rest, 12 level, 16 generation, 24
    * cluster, 32 bootstrap, 40 member, 48 directory, 56 boot counter, 64 log created (1 or 0), 72
@@ -57,110 +60,6 @@ record IdentitySlot(
     startedWith = List.copyOf(startedWith);
     peers = List.copyOf(peers);
     aliases = List.copyOf(aliases);
-  }
-
-  IdentitySlot with(Identity newIdentity) {
-    return new IdentitySlot(
-        level,
-        generation,
-        newIdentity,
-        initialVoters,
-        startedWith,
-        logCreated,
-        fencedDirectory,
-        peers,
-        aliases);
-  }
-
-  IdentitySlot withInitialVoters(List<Long> newInitialVoters) {
-    return new IdentitySlot(
-        level,
-        generation,
-        identity,
-        newInitialVoters,
-        startedWith,
-        logCreated,
-        fencedDirectory,
-        peers,
-        aliases);
-  }
-
-  IdentitySlot withStartedWith(List<Address> members) {
-    return new IdentitySlot(
-        level,
-        generation,
-        identity,
-        initialVoters,
-        members,
-        logCreated,
-        fencedDirectory,
-        peers,
-        aliases);
-  }
-
-  IdentitySlot withLogCreated(boolean newLogMade) {
-    return new IdentitySlot(
-        level,
-        generation,
-        identity,
-        initialVoters,
-        startedWith,
-        newLogMade,
-        fencedDirectory,
-        peers,
-        aliases);
-  }
-
-  IdentitySlot withFence(@Nullable FencedDirectory newFencing) {
-    return new IdentitySlot(
-        level,
-        generation,
-        identity,
-        initialVoters,
-        startedWith,
-        logCreated,
-        newFencing,
-        peers,
-        aliases);
-  }
-
-  IdentitySlot withPeers(List<KnownPeer> newPeers) {
-    return new IdentitySlot(
-        level,
-        generation,
-        identity,
-        initialVoters,
-        startedWith,
-        logCreated,
-        fencedDirectory,
-        newPeers,
-        aliases);
-  }
-
-  IdentitySlot withLevel(int newLevel) {
-    return new IdentitySlot(
-        newLevel,
-        generation,
-        identity,
-        initialVoters,
-        startedWith,
-        logCreated,
-        fencedDirectory,
-        peers,
-        aliases);
-  }
-
-  IdentitySlot generation(long newGeneration) {
-    return new IdentitySlot(
-        level,
-        newGeneration,
-        identity,
-        initialVoters,
-        startedWith,
-        logCreated,
-        fencedDirectory,
-        peers,
-        aliases);
   }
 
   ByteBuffer encode() {

@@ -57,10 +57,7 @@ public final class DescriptorLimit {
   public static NetLimits fit(NetLimits limits, long free) {
     NetLimits.Handshakes wanted = limits.handshakes();
     int limit = atMost(wanted.handshakesMax(), free, OTHERS_DIVISOR);
-    return new NetLimits(
-        limits.sizes(),
-        limits.timeouts(),
-        limits.retries(),
+    return limits.withHandshakes(
         new NetLimits.Handshakes(limit, Math.min(limit, wanted.handshakesPerAddressMax())));
   }
 }

@@ -17,6 +17,7 @@ import dev.balsa.node.Build;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.Transport;
 import dev.balsa.node.admission.MemberAddresses;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -56,13 +57,16 @@ public record MemberConfig(
   }
 
   /** How a member takes part in the cluster. */
+  @RecordBuilder
+  @RecordBuilder.Options(buildMethodName = "create") // a component is named build
   public record Part(
       boolean joins,
       boolean rejoins,
       List<MachineType<?, ?, ?>> machines,
       Build build,
       List<Long> aliases,
-      @Nullable String namespace) {
+      @Nullable String namespace)
+      implements MemberConfigPartBuilder.With {
     /** An initial member without custom state machines. */
     static final Part DEFAULT = new Part(false, false, List.of(), Build.current(), List.of(), null);
   }
@@ -193,66 +197,34 @@ public record MemberConfig(
    * with its number, it is fenced, and joins as that directory's replacement on its next start.
    */
   public MemberConfig joining() {
-    return part(
-        new Part(
-            true, part.rejoins(), part.machines(), part.build(), part.aliases(), part.namespace()));
+    return part(part.withJoins(true));
   }
 
   /** Returns a copy for a member that replaces a lost directory; see docs/server/repair.md. */
   public MemberConfig rejoining() {
-    return part(
-        new Part(
-            part.joins(), true, part.machines(), part.build(), part.aliases(), part.namespace()));
+    return part(part.withRejoins(true));
   }
 
   /** Returns a copy with an additional state machine; see {@link dev.balsa.MemberBuilder}. */
   public <C, R extends @Nullable Object, S> MemberConfig machine(
       Supplier<? extends Machine<C, R, S>> factory) {
     var machines = MachineTypes.with(part.machines(), MachineTypes.of(factory));
-    return part(
-        new Part(
-            part.joins(),
-            part.rejoins(),
-            machines,
-            part.build(),
-            part.aliases(),
-            part.namespace()));
+    return part(part.withMachines(machines));
   }
 
   /** Returns a copy for a member that acts as another build, for tests of upgrades. */
   public MemberConfig build(Build build) {
-    return part(
-        new Part(
-            part.joins(),
-            part.rejoins(),
-            part.machines(),
-            build,
-            part.aliases(),
-            part.namespace()));
+    return part(part.withBuild(build));
   }
 
   /** Returns a copy with the given {@link Bootstrap#aliases}, which a new directory stores. */
   public MemberConfig aliases(List<Long> aliases) {
-    return part(
-        new Part(
-            part.joins(),
-            part.rejoins(),
-            part.machines(),
-            part.build(),
-            aliases,
-            part.namespace()));
+    return part(part.withAliases(aliases));
   }
 
   public MemberConfig namespace(String namespace) {
     KeyLayout.checked("namespace", namespace);
-    return part(
-        new Part(
-            part.joins(),
-            part.rejoins(),
-            part.machines(),
-            part.build(),
-            part.aliases(),
-            namespace));
+    return part(part.withNamespace(namespace));
   }
 
   private MemberConfig part(Part newPart) {

@@ -136,14 +136,8 @@ public final class SimDataDirectory {
     remember(known);
     List<Long> all = new ArrayList<>(identity.incarnations());
     all.addFirst(lives.next() | 1);
-    identity =
-        new Identity(
-            CLUSTER,
-            identity.memberId(),
-            identity.directoryId(),
-            identity.bootCounter() + 1,
-            all.subList(0, Math.min(all.size(), Identity.INCARNATIONS_MAX)),
-            identity.bootstrapId());
+    List<Long> kept = all.stream().limit(Identity.INCARNATIONS_MAX).toList();
+    identity = identity.withBootCounter(identity.bootCounter() + 1).withIncarnations(kept);
   }
 
   /** Called when the log has been opened. */
