@@ -17,6 +17,7 @@ import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.server.ExitCode;
+import dev.balsa.server.ShutdownHooks;
 import dev.balsa.server.transport.AdminJson;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -109,7 +110,7 @@ public final class MemberCommand {
                 + "its progress, and 'balsa explain' to see which members it is waiting "
                 + "for.");
       } finally {
-        remove(shutdownHook);
+        ShutdownHooks.remove(shutdownHook);
       }
     }
 
@@ -172,14 +173,6 @@ public final class MemberCommand {
         out.println("A change is in progress (entry " + membership.getIndex() + ").");
       }
       return ExitCode.DONE.number();
-    }
-
-    private static void remove(Thread shutdownHook) {
-      try {
-        Runtime.getRuntime().removeShutdownHook(shutdownHook);
-      } catch (IllegalStateException e) {
-        // The JVM is shutting down, and the hook prints the message.
-      }
     }
   }
 

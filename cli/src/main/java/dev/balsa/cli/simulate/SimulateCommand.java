@@ -3,6 +3,7 @@ package dev.balsa.cli.simulate;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.output.Faq;
 import dev.balsa.server.ExitCode;
+import dev.balsa.server.ShutdownHooks;
 import dev.balsa.simulator.FailedSeed;
 import dev.balsa.simulator.Report;
 import dev.balsa.simulator.Simulation;
@@ -212,19 +213,10 @@ public final class SimulateCommand implements Callable<Integer> {
     Runtime.getRuntime().addShutdownHook(shutdownHook);
     progress.begin(chosenThreads);
     Report report = campaign.run(progress);
-    if (removed(shutdownHook)) {
+    if (ShutdownHooks.remove(shutdownHook)) {
       progress.finish(report, false);
     }
     return finished(report);
-  }
-
-  /** Removes the hook and returns true, or returns false if shutdown has already begun. */
-  private static boolean removed(Thread shutdownHook) {
-    try {
-      return Runtime.getRuntime().removeShutdownHook(shutdownHook);
-    } catch (IllegalStateException endsAlready) {
-      return false;
-    }
   }
 
   private static int finished(Report report) {

@@ -47,11 +47,6 @@ public final class Bytes implements Comparable<Bytes> {
     return length == 0 ? EMPTY : new Bytes(array, offset, length);
   }
 
-  /** Returns a byte string that contains a copy of the array. */
-  public static Bytes copyOf(byte[] array) {
-    return wrap(array.clone());
-  }
-
   /** Returns the UTF-8 encoding of the string. */
   public static Bytes utf8(String text) {
     return wrap(text.getBytes(StandardCharsets.UTF_8));

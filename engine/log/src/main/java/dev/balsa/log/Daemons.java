@@ -89,6 +89,15 @@ public final class Daemons {
     }
   }
 
+  /** Waits for a thread to end. An interrupt ends the wait, and the interrupt status stays set. */
+  public static void join(Thread thread) {
+    try {
+      thread.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /** Returns an executor that runs each task on the timer after a delay. Tasks must not block. */
   public static Executor after(long delay, TimeUnit unit) {
     return task -> {

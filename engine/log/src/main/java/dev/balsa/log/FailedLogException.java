@@ -1,6 +1,7 @@
 package dev.balsa.log;
 
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown if the log rejects a write because an earlier write or sync failed (rule D5). The outcome
@@ -16,5 +17,12 @@ public final class FailedLogException extends IOException {
             + "). Check the disk, then restart this member to recover the data that was "
             + "written.",
         first);
+  }
+
+  /** Throws this exception if a write or sync has failed, that is, if the failure is not null. */
+  public static void check(@Nullable IOException failure) throws FailedLogException {
+    if (failure != null) {
+      throw new FailedLogException(failure);
+    }
   }
 }

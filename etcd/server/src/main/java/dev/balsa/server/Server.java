@@ -93,7 +93,7 @@ public final class Server implements AutoCloseable {
       } finally {
         // Waits for the hook, so that the caller cannot close the log before the last lines.
         server.stop(lifecycle, false);
-        removeHook(hook);
+        ShutdownHooks.remove(hook);
       }
     }
   }
@@ -287,14 +287,6 @@ public final class Server implements AutoCloseable {
       lifecycle.stopping(exiting);
       close();
       lifecycle.stopped(exiting);
-    }
-  }
-
-  private static void removeHook(Thread hook) {
-    try {
-      Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException shuttingDown) {
-      // The hook is already running.
     }
   }
 

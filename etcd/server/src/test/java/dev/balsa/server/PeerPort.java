@@ -51,7 +51,7 @@ final class PeerPort implements AutoCloseable {
     Path trusted = directory.resolve("ca.crt");
     ca.write(trusted);
     clients.put("plaintext", SocketFactory.getDefault());
-    clients.put("anonymous", TlsSockets.of(trusted, null, null));
+    clients.put("anonymous", TlsSockets.context(trusted, null, null).getSocketFactory());
     issue(otherCa, "routes", directory, "other-ca");
     issue(ca, "other", directory, "other-cluster");
     member =
@@ -71,7 +71,8 @@ final class PeerPort implements AutoCloseable {
         .write(directory, name);
     Path certificate = directory.resolve(name + ".crt");
     Path key = directory.resolve(name + ".key");
-    clients.put(name, TlsSockets.of(directory.resolve("ca.crt"), certificate, key));
+    clients.put(
+        name, TlsSockets.context(directory.resolve("ca.crt"), certificate, key).getSocketFactory());
     return TlsFiles.of(certificate, key, directory.resolve("ca.crt"));
   }
 

@@ -1,5 +1,6 @@
 package dev.balsa.faults;
 
+import dev.balsa.log.Sha256;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -7,7 +8,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.Map;
@@ -32,15 +32,13 @@ public final class FileTrees {
   public static Map<Path, String> digests(Path root) throws IOException {
     Map<Path, String> digests = new TreeMap<>();
     try (Stream<Path> all = Files.walk(root)) {
-      MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
+      MessageDigest sha256 = Sha256.newDigest();
       for (Path each : all.filter(Files::isRegularFile).toList()) {
         try (var in = Files.newInputStream(each)) {
           in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), sha256));
         }
         digests.put(root.relativize(each), HexFormat.of().formatHex(sha256.digest()));
       }
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every JVM supports SHA-256", e);
     }
     return digests;
   }

@@ -9,8 +9,8 @@ import static dev.balsa.kv.codec.ControlCodec.writeList;
 import dev.balsa.core.ByteReader;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.KeyValue;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /** Encodes and decodes users, roles and tokens. */
 public final class AuthSnapshot {
@@ -91,8 +91,6 @@ public final class AuthSnapshot {
   }
 
   static long checksum(Bytes encoded) {
-    CRC32C checksum = new CRC32C();
-    checksum.update(encoded.sharedArray(), encoded.sharedOffset(), encoded.length());
-    return checksum.getValue();
+    return Integer.toUnsignedLong(KeyValue.crc(encoded));
   }
 }

@@ -145,7 +145,8 @@ public final class KeyValue {
     return valueCrc;
   }
 
-  private static int crc(Bytes value) {
+  /** Returns the CRC-32C of a value or of any other byte string. */
+  public static int crc(Bytes value) {
     CRC32C crc = new CRC32C();
     crc.update(value.sharedArray(), value.sharedOffset(), value.length());
     return (int) crc.getValue();

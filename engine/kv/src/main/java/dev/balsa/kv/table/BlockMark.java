@@ -1,6 +1,7 @@
 package dev.balsa.kv.table;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.KeyValue;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,7 @@ public record BlockMark(Bytes label, Pointer block) {
 
   /** Returns the mark to write before a block, with a label of at most 100 bytes. */
   public static Bytes encode(long fileId, Bytes label, Bytes block) {
-    return encode(fileId, label, block.length(), Pointer.crc(block));
+    return encode(fileId, label, block.length(), KeyValue.crc(block));
   }
 
   /** Visits the intact marks among the first bytes of a source, in order. */
@@ -93,7 +94,7 @@ public record BlockMark(Bytes label, Pointer block) {
   }
 
   private static int checksum(long fileId, Bytes body) {
-    return Pointer.crc(body) ^ Long.hashCode(fileId);
+    return KeyValue.crc(body) ^ Long.hashCode(fileId);
   }
 
   /** Returns the block, or null if it is damaged. */
@@ -102,6 +103,6 @@ public record BlockMark(Bytes label, Pointer block) {
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
     source.read(block.offset(), buffer);
     // The checksum alone would accept a block that has lost only trailing zeros.
-    return !buffer.hasRemaining() && Pointer.crc(Bytes.wrap(bytes)) == block.crc() ? bytes : null;
+    return !buffer.hasRemaining() && KeyValue.crc(Bytes.wrap(bytes)) == block.crc() ? bytes : null;
   }
 }

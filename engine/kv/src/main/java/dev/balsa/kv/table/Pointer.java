@@ -2,19 +2,12 @@ package dev.balsa.kv.table;
 
 import dev.balsa.core.ByteReader;
 import dev.balsa.core.ByteWriter;
-import dev.balsa.core.Bytes;
-import java.util.zip.CRC32C;
 
 /**
  * The location and checksum of a block or value. The checksum is stored with the reference rather
  * than with the data, so that a lost or misdirected write is detected like any other corruption.
  */
 public record Pointer(long offset, int length, int crc) {
-  static int crc(Bytes bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes.sharedArray(), bytes.sharedOffset(), bytes.length());
-    return (int) crc.getValue();
-  }
 
   static Pointer read(ByteReader in) {
     return new Pointer(in.varint("offset"), (int) in.varint("length"), (int) in.varint("crc"));

@@ -156,7 +156,7 @@ public final class NextSegment {
   }
 
   private synchronized void finishAlone(long id) throws IOException {
-    rejectIfFailed();
+    FailedLogException.check(failure);
     if (isReady) {
       return;
     }
@@ -191,7 +191,7 @@ public final class NextSegment {
 
   /** Removes and returns the ready file. Must be called after {@link #finish}. */
   synchronized Disk.File take(long id) throws IOException {
-    rejectIfFailed();
+    FailedLogException.check(failure);
     NewSegment pending = segment;
     if (pending == null || !isReady || pending.id() != id) {
       throw new IllegalStateException("segment " + id + " is not ready");
@@ -222,13 +222,5 @@ public final class NextSegment {
     }
     pending.fill(bytes);
     return pending;
-  }
-
-  /** The file's contents are unknown after a failed sync. */
-  private void rejectIfFailed() throws FailedLogException {
-    IOException first = failure;
-    if (first != null) {
-      throw new FailedLogException(first);
-    }
   }
 }

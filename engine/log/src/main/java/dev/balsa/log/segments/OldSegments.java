@@ -140,10 +140,7 @@ public final class OldSegments {
 
   /** Throws if a step has failed, on whichever thread. */
   void rejectIfFailed() throws FailedLogException {
-    IOException first = failure;
-    if (first != null) {
-      throw new FailedLogException(first);
-    }
+    FailedLogException.check(failure);
   }
 
   /**

@@ -460,10 +460,7 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   private void rejectIfFailed() throws FailedLogException {
-    IOException first = failure;
-    if (first != null) {
-      throw new FailedLogException(first);
-    }
+    FailedLogException.check(failure);
     old.rejectIfFailed();
   }
 }

@@ -100,8 +100,8 @@ public final class SnapshotFiles {
   /**
    * Returns a destination for the files of a job.
    *
-   * @param mayUseReserve see {@link Snapshots#create(SnapshotMeta, boolean)}; the log does not
-   *     allocate the reserve again until {@link #releaseReserve} is called
+   * @param mayUseReserve see {@link Snapshots#create(SnapshotMeta, boolean, FileList)}; the log
+   *     does not allocate the reserve again until {@link #releaseReserve} is called
    */
   public FileDrafts newFiles(boolean mayUseReserve) {
     SpaceClaim space =

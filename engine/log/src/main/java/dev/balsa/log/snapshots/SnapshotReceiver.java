@@ -113,20 +113,12 @@ public final class SnapshotReceiver implements Closeable {
    * Verifies and syncs the file, and replaces older snapshots with it. If a newer snapshot exists,
    * this one is deleted instead.
    *
+   * @param list the state files, which must be durable and pinned, or null if there are none
    * @throws IllegalStateException if bytes are missing
    * @throws CorruptSnapshotException if the file is corrupt; the transfer must be restarted
    * @throws dev.balsa.log.ReadBackException if the file cannot be read to verify it
    * @throws IOException if another I/O error occurs; the snapshot may or may not be present after a
    *     restart
-   */
-  public void commit() throws IOException {
-    commit(null);
-  }
-
-  /**
-   * Like {@link #commit()}, but for a snapshot that may have state files.
-   *
-   * @param list the files, which must be durable and pinned
    */
   public void commit(@Nullable FileList list) throws IOException {
     draft.rejectIfClosed();

@@ -106,9 +106,9 @@ public final class Snapshots {
     open.remove(draft);
   }
 
-  /** Like {@link #create(SnapshotMeta, boolean)}, but does not use the reserve. */
+  /** Starts writing a snapshot that has no state files and does not use the reserve. */
   public SnapshotWriter create(SnapshotMeta meta) throws IOException {
-    return create(meta, false);
+    return create(meta, false, null);
   }
 
   /**
@@ -118,17 +118,10 @@ public final class Snapshots {
    * @param mayUseReserve whether to delete the reserve file if the snapshot does not fit otherwise.
    *     Another process may then take the space, so this is for a snapshot that is expected to free
    *     more
+   * @param list the state files, which must be durable and stay pinned until the writer is closed,
+   *     or null if there are none
    * @throws DiskFullException if the disk is full
    * @throws IOException if an I/O error occurs
-   */
-  public SnapshotWriter create(SnapshotMeta meta, boolean mayUseReserve) throws IOException {
-    return create(meta, mayUseReserve, null);
-  }
-
-  /**
-   * Like {@link #create(SnapshotMeta, boolean)}, but for a snapshot that may have state files.
-   *
-   * @param list the files, which must be durable and stay pinned until the writer is closed
    */
   public SnapshotWriter create(SnapshotMeta meta, boolean mayUseReserve, @Nullable FileList list)
       throws IOException {

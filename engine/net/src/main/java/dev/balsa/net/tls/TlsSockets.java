@@ -13,7 +13,6 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -22,18 +21,12 @@ public final class TlsSockets {
   private TlsSockets() {}
 
   /**
-   * Returns a socket factory that trusts the given CA and optionally presents a certificate. All
-   * files must be PEM.
+   * Returns a context that trusts the given CA and optionally presents a certificate. All files
+   * must be PEM.
    *
    * @throws CertificateFilesException if the files cannot be used
    * @throws IllegalArgumentException if only one of the certificate and the key is given
    */
-  public static SSLSocketFactory of(Path trusted, @Nullable Path certificate, @Nullable Path key)
-      throws CertificateFilesException {
-    return context(trusted, certificate, key).getSocketFactory();
-  }
-
-  /** Like {@link #of}, but returns a context for clients that create their own connections. */
   public static SSLContext context(Path trusted, @Nullable Path certificate, @Nullable Path key)
       throws CertificateFilesException {
     try {

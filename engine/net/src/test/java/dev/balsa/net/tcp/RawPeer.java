@@ -57,7 +57,8 @@ public final class RawPeer implements Closeable {
     Socket plain = server.accept();
     SSLSocket socket =
         (SSLSocket)
-            TlsSockets.of(files.trusted(), files.certificate(), files.key())
+            TlsSockets.context(files.trusted(), files.certificate(), files.key())
+                .getSocketFactory()
                 .createSocket(plain, "member", plain.getPort(), true);
     socket.setUseClientMode(false);
     return new RawPeer(socket);

@@ -64,7 +64,8 @@ class TlsPeersTest {
     InetSocketAddress address = members.address(1);
     return secured(
         (SSLSocket)
-            TlsSockets.of(ca.file("ca.crt"), files.certificate(), files.key())
+            TlsSockets.context(ca.file("ca.crt"), files.certificate(), files.key())
+                .getSocketFactory()
                 .createSocket(address.getAddress(), address.getPort()));
   }
 
@@ -74,7 +75,8 @@ class TlsPeersTest {
     Socket plain = server.accept();
     SSLSocket socket =
         (SSLSocket)
-            TlsSockets.of(ca.file("ca.crt"), files.certificate(), files.key())
+            TlsSockets.context(ca.file("ca.crt"), files.certificate(), files.key())
+                .getSocketFactory()
                 .createSocket(plain, "member", plain.getPort(), true);
     socket.setUseClientMode(false);
     return secured(socket);

@@ -82,7 +82,7 @@ class HashedMachineTest {
   @Test
   void sameCommandsAndResultsGiveSameHashes() {
     StateHashes others = new StateHashes();
-    HashedMachine other = machine(command -> Bytes.copyOf(command.toArray()), others);
+    HashedMachine other = machine(command -> Bytes.wrap(command.toArray()), others);
     apply(machine, 1, 50);
     apply(other, 1, 50);
     assertThat(others.all()).isEqualTo(hashes.all());

@@ -5,6 +5,7 @@ import dev.balsa.core.Effect;
 import dev.balsa.core.Entry;
 import dev.balsa.core.HardState;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.log.Daemons;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
 import java.io.IOException;
@@ -200,11 +201,7 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
     } finally {
       inboxLock.unlock();
     }
-    try {
-      thread.join();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    Daemons.join(thread);
   }
 
   private void run() {

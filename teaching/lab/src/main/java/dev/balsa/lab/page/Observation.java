@@ -5,6 +5,7 @@ import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.transcript.Assignment;
+import dev.balsa.server.ShutdownHooks;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.StandardOpenOption;
@@ -171,11 +172,6 @@ public final class Observation implements AutoCloseable {
   @Override
   public void close() {
     finish();
-    try {
-      Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException shuttingDown) {
-      // The hook is already running, and has nothing left to do.
-      return;
-    }
+    ShutdownHooks.remove(hook);
   }
 }

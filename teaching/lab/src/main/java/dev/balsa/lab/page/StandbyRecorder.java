@@ -1,6 +1,7 @@
 package dev.balsa.lab.page;
 
 import dev.balsa.lab.nodefiles.Layout;
+import dev.balsa.log.Daemons;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -42,11 +43,7 @@ public final class StandbyRecorder implements AutoCloseable {
   public void close() {
     closed = true;
     thread.interrupt();
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Daemons.join(thread);
     Observation active = observation;
     if (active != null) {
       active.events().stopped(node, "interrupted");

@@ -5,6 +5,7 @@ import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.script.LabCluster;
+import dev.balsa.log.Daemons;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -138,10 +139,6 @@ public final class NodePoller implements AutoCloseable {
   public void close() {
     stopping.set(true);
     LockSupport.unpark(thread);
-    try {
-      thread.join();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    Daemons.join(thread);
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.lab.screen;
 
+import dev.balsa.server.ShutdownHooks;
 import java.io.Console;
 import java.io.File;
 import java.io.FileInputStream;
@@ -204,10 +205,6 @@ public final class Terminal implements AutoCloseable {
   @Override
   public void close() {
     restore();
-    try {
-      Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException shuttingDown) {
-      return;
-    }
+    ShutdownHooks.remove(hook);
   }
 }

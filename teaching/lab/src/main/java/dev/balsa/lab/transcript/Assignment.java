@@ -28,11 +28,6 @@ public record Assignment(String srn, String variable, String first, String secon
   private static final String LETTERS = "abcdefghijkmnpqrstuvwxyz23456789";
   private static final int SUFFIX_LENGTH = 5;
 
-  /** Returns a student's values in the default course. */
-  public static Assignment of(String srn) {
-    return NONE.forStudent(srn);
-  }
-
   /**
    * Returns a copy whose values end in a suffix derived from the student number, so that copied
    * files reveal their owner. An empty number adds no suffix.

@@ -8,6 +8,7 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.RoleName;
 import dev.balsa.lab.nodefiles.Layout;
+import dev.balsa.log.Daemons;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
@@ -147,10 +148,6 @@ public final class Recorder implements NodeObserver, AutoCloseable {
   @Override
   public void close() {
     closed.countDown();
-    try {
-      thread.join();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    Daemons.join(thread);
   }
 }

@@ -328,7 +328,8 @@ class GradingTest {
   @Test
   void sanitizesFormulasAndEscapeSequences() throws Exception {
     download.put("=1+1\u001b[2J.zip", zip(with(ravi, "student.json", "\u001b[2J")));
-    String start = Transcript.line(new Moment.Started(1, 0, 0, 3, Assignment.of("\u001b")));
+    String start =
+        Transcript.line(new Moment.Started(1, 0, 0, 3, Assignment.NONE.forStudent("\u001b")));
     download.put(ASHA + ".zip", zip(with(asha, "node1_TRANSCRIPT.ndjson", start)));
     GradeTable table = new GradeTable(Course.DEFAULT, rows());
     assertThat(table.csv().getLast()).contains("\"'=1+1?[2J.zip");

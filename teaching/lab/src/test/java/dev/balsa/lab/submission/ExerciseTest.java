@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that any step can be repeated, and that later events never undo a completed step. */
 class ExerciseTest {
-  private static final Assignment VALUES = Assignment.of(LabFixtures.ASHA.srn());
+  private static final Assignment VALUES = Assignment.NONE.forStudent(LabFixtures.ASHA.srn());
 
   @TempDir private Path directory;
   private final SimulatedRun run = new SimulatedRun(VALUES, 0);

@@ -24,7 +24,9 @@ public final class LabFixtures {
   /** Fills a directory with the files of a simulated run. */
   public static Path directory(Path directory, Student student, long startId) throws IOException {
     return directory(
-        directory, student, SimulatedRun.exercise(Assignment.of(student.srn()), startId));
+        directory,
+        student,
+        SimulatedRun.exercise(Assignment.NONE.forStudent(student.srn()), startId));
   }
 
   /** Fills a directory with the files of the given run. */

@@ -65,10 +65,6 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
     replacement.replaceableMember(process.node().status(), joiner);
   }
 
-  private SimMachine machine() {
-    return process.machine();
-  }
-
   @Override
   public void tooEarly(long former) {
     world.reached(SimPaths.JOIN_REQUESTED_EARLY);
@@ -77,7 +73,7 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
   @Override
   public void presumedDead(long former) {
     putOff = true;
-    world.checker().readmits(machine().member(), former, machine().clockNanos());
+    world.checker().readmits(process.machine().member(), former, process.machine().clockNanos());
   }
 
   @Override
@@ -85,7 +81,7 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
     putOff = false;
     joining.add(successor);
     world.trace(
-        machine().member(),
+        process.machine().member(),
         "admits " + MemberId.text(successor) + " as the replacement of " + MemberId.text(former));
   }
 
