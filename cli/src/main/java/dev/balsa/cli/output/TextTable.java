@@ -14,11 +14,7 @@ public final class TextTable {
   }
 
   public void add(Object... cells) {
-    List<String> row = new ArrayList<>();
-    for (Object cell : cells) {
-      row.add(String.valueOf(cell));
-    }
-    rows.add(row);
+    rows.add(Stream.of(cells).map(String::valueOf).toList());
   }
 
   public void print(PrintWriter out) {

@@ -8,6 +8,7 @@ import static dev.balsa.cli.server.Flag.Section.SECURITY;
 import static dev.balsa.cli.server.Flag.Section.TUNING;
 
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -317,12 +318,7 @@ enum Flag {
     // Many flags were experimental in earlier releases of etcd.
     String key =
         name.equals("log-output") ? "log-outputs" : name.replaceFirst("^experimental-", "");
-    for (Flag flag : values()) {
-      if (flag.key().equals(key)) {
-        return flag;
-      }
-    }
-    return null;
+    return Stream.of(values()).filter(flag -> flag.key().equals(key)).findFirst().orElse(null);
   }
 
   String key() {

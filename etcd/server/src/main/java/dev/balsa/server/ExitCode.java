@@ -6,6 +6,7 @@ import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.node.DivergedException;
 import dev.balsa.node.RemovedException;
 import java.io.UncheckedIOException;
+import java.util.stream.Stream;
 
 /** The exit codes of the {@code balsa} command. */
 public enum ExitCode {
@@ -96,11 +97,6 @@ public enum ExitCode {
 
   /** Returns the code with the given number, or {@link #FAILED} if there is none. */
   public static ExitCode of(int number) {
-    for (ExitCode code : values()) {
-      if (code.number == number) {
-        return code;
-      }
-    }
-    return FAILED;
+    return Stream.of(values()).filter(code -> code.number == number).findFirst().orElse(FAILED);
   }
 }

@@ -1,5 +1,7 @@
 package dev.balsa.log.directory;
 
+import java.util.stream.Stream;
+
 /**
  * Records that a peer detected data loss in this data directory. Votes or entries may be missing,
  * so the member must never use the directory in its cluster again. It can still start a new
@@ -32,12 +34,10 @@ public record FencedDirectory(Cause cause, long by) {
     }
 
     static Cause of(long number) {
-      for (Cause cause : values()) {
-        if (cause.number == number) {
-          return cause;
-        }
-      }
-      return CLONED_DIRECTORY;
+      return Stream.of(values())
+          .filter(cause -> cause.number == number)
+          .findFirst()
+          .orElse(CLONED_DIRECTORY);
     }
   }
 

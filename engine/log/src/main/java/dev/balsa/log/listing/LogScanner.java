@@ -248,12 +248,7 @@ public final class LogScanner {
 
   /** Returns the lowest ID above the given one, or 0 if there is none. */
   private static long next(List<Long> ids, long id) {
-    for (long candidate : ids) {
-      if (candidate > id) {
-        return candidate;
-      }
-    }
-    return 0;
+    return ids.stream().filter(candidate -> candidate > id).findFirst().orElse(0L);
   }
 
   private SegmentImage readStable(long id) throws IOException {

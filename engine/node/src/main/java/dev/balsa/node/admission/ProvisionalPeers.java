@@ -106,12 +106,8 @@ final class ProvisionalPeers {
   }
 
   private void evictSameNumber(long id) {
-    List<Long> sameNumber = new ArrayList<>();
-    for (long peer : peers.keySet()) {
-      if (MemberId.isSameNumber(peer, id)) {
-        sameNumber.add(peer);
-      }
-    }
+    List<Long> sameNumber =
+        peers.keySet().stream().filter(peer -> MemberId.isSameNumber(peer, id)).toList();
     for (int i = 0; i <= sameNumber.size() - PER_NUMBER_MAX; i++) {
       peers.remove(sameNumber.get(i));
     }

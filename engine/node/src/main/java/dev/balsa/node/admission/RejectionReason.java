@@ -1,6 +1,7 @@
 package dev.balsa.node.admission;
 
 import dev.balsa.log.directory.FencedDirectory;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,11 +104,6 @@ public enum RejectionReason {
    * recognized.
    */
   public static RejectionReason of(int number) {
-    for (RejectionReason reason : values()) {
-      if (reason.number == number) {
-        return reason;
-      }
-    }
-    return OTHER;
+    return Stream.of(values()).filter(reason -> reason.number == number).findFirst().orElse(OTHER);
   }
 }

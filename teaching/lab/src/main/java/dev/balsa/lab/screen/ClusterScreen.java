@@ -58,11 +58,7 @@ public record ClusterScreen(
   }
 
   private List<String> wrapped(int columns) {
-    List<String> wrapped = new ArrayList<>();
-    for (String paragraph : text) {
-      wrapped.addAll(Text.wrap(paragraph, columns));
-    }
-    return wrapped;
+    return text.stream().flatMap(paragraph -> Text.wrap(paragraph, columns).stream()).toList();
   }
 
   /**

@@ -86,12 +86,7 @@ public final class DiskCorruption {
    * @return whether a suitable target was found
    */
   boolean strike(CorruptionKind kind, Collection<Inode> files) {
-    List<Inode> live = new ArrayList<>();
-    for (Inode file : files) {
-      if (file.durableBytes() > 0) {
-        live.add(file);
-      }
-    }
+    List<Inode> live = files.stream().filter(file -> file.durableBytes() > 0).toList();
     if (live.isEmpty() || done != null) {
       return false;
     }
@@ -176,12 +171,10 @@ public final class DiskCorruption {
 
   /** Returns a random position, preferring those of other writes to the same file. */
   private Place wrongPlace(Synced write, List<Inode> live) {
-    List<Synced> near = new ArrayList<>();
-    for (Synced other : last) {
-      if (other.file == write.file && other.position != write.position) {
-        near.add(other);
-      }
-    }
+    List<Synced> near =
+        last.stream()
+            .filter(other -> other.file == write.file && other.position != write.position)
+            .toList();
     if (!near.isEmpty() && random.below(4) > 0) {
       return new Place(write.file, random.pick(near).position);
     }
@@ -220,14 +213,9 @@ public final class DiskCorruption {
   }
 
   private boolean isFollowed(Synced write) {
-    for (Synced other : last) {
-      if (other.file == write.file
-          && other.sync > write.sync
-          && other.position >= write.position + write.length) {
-        return true;
-      }
-    }
-    return false;
+    return last.stream()
+        .filter(other -> other.file == write.file && other.sync > write.sync)
+        .anyMatch(other -> other.position >= write.position + write.length);
   }
 
   private boolean writtenSince(Synced write, Inode file, int from, int to) {
@@ -245,12 +233,7 @@ public final class DiskCorruption {
 
   /** Returns a random position, preferring recent writes, and above all the last one. */
   private Place place(List<Inode> live) {
-    List<Synced> some = new ArrayList<>();
-    for (Synced write : last) {
-      if (live.contains(write.file)) {
-        some.add(write);
-      }
-    }
+    List<Synced> some = last.stream().filter(write -> live.contains(write.file)).toList();
     if (!some.isEmpty() && random.below(4) > 0) {
       Synced write = random.below(2) == 0 ? some.getLast() : random.pick(some);
       return new Place(write.file, write.position + random.below(write.length));

@@ -182,12 +182,8 @@ public final class Inode {
 
   /** Returns whether an unsynced write overlaps the given range. */
   boolean isUncertain(int from, int to) {
-    for (Unsynced write : unsynced) {
-      if (write.position < to && from < write.position + write.bytes.length) {
-        return true;
-      }
-    }
-    return false;
+    return unsynced.stream()
+        .anyMatch(write -> write.position < to && from < write.position + write.bytes.length);
   }
 
   /** Silently replaces both the durable and the visible bytes. */

@@ -233,11 +233,7 @@ public final class SimDisk implements Disk {
   }
 
   private long usedBytes() {
-    long sum = 0;
-    for (Inode file : fileNames.seen().values()) {
-      sum += file.sizeBytes();
-    }
-    return sum;
+    return fileNames.seen().values().stream().mapToLong(Inode::sizeBytes).sum();
   }
 
   private void perform(DiskStep step) {
