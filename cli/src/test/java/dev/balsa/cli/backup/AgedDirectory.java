@@ -106,7 +106,7 @@ final class AgedDirectory implements World.Observer {
     // A table that arrived with a snapshot has the sender's block size.
     blockBytes =
         world.machines().stream()
-            .mapToInt(machine -> TablePlan.of(world.plan(), machine.id()).blockBytes())
+            .mapToInt(machine -> TablePlan.of(world.plan(), machine.id()).sizes().blockBytes())
             .max()
             .orElseThrow();
     assertThat(world.violation()).isNull();

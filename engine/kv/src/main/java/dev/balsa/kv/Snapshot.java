@@ -265,7 +265,9 @@ public final class Snapshot {
         sizeBytes,
         hash,
         history.linked(),
-        control.withLeases(leases));
+        control.withLeases(leases),
+        TableSet.NONE,
+        StoreView.Discarded.NONE);
   }
 
   private static ControlState readControl(SnapshotInput in) throws IOException {

@@ -138,7 +138,16 @@ public final class StoreSalvage {
       }
       hasLastGroup = label.bool("is last");
     }
-    return new StoreView(KeyIndex.of(pairs), revision, 0, 0, hash, History.EMPTY, control);
+    return new StoreView(
+        KeyIndex.of(pairs),
+        revision,
+        0,
+        0,
+        hash,
+        History.EMPTY,
+        control,
+        TableSet.NONE,
+        StoreView.Discarded.NONE);
   }
 
   /**

@@ -41,7 +41,16 @@ import org.jspecify.annotations.Nullable;
 public final class StoreView implements FrozenState {
   /** The store before its first command. Revisions start at 1, as in etcd. */
   static final StoreView EMPTY =
-      new StoreView(KeyIndex.EMPTY, 1, 0, 0, 0, History.EMPTY, ControlState.EMPTY);
+      new StoreView(
+          KeyIndex.EMPTY,
+          1,
+          0,
+          0,
+          0,
+          History.EMPTY,
+          ControlState.EMPTY,
+          TableSet.NONE,
+          Discarded.NONE);
 
   /** A change copies one leaf and its ancestors, most of which the next change copies again. */
   static final int NODE_BYTES_PER_CHANGE = 2048;
@@ -79,26 +88,6 @@ public final class StoreView implements FrozenState {
     Discarded plus(long moreDataBytes, long moreNodeBytes) {
       return new Discarded(dataBytes + moreDataBytes, nodeBytes + moreNodeBytes, restores);
     }
-  }
-
-  StoreView(
-      KeyIndex tree,
-      long revision,
-      long appliedIndex,
-      long pairBytes,
-      long hash,
-      History history,
-      ControlState control) {
-    this(
-        tree,
-        revision,
-        appliedIndex,
-        pairBytes,
-        hash,
-        history,
-        control,
-        TableSet.NONE,
-        Discarded.NONE);
   }
 
   StoreView(

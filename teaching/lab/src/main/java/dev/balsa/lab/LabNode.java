@@ -68,7 +68,7 @@ public final class LabNode implements Server.Lifecycle {
     this.arguments = arguments;
     this.layout = layout;
     this.node = arguments.node;
-    this.assignment = arguments.assignment();
+    this.assignment = arguments.values.assignment(arguments.chosenDirectory());
     this.mirrors =
         new NodeMirrors(
             layout,

@@ -5,6 +5,7 @@ import dev.balsa.lab.script.RunPlan;
 import dev.balsa.lab.transcript.Assignment;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that all lab commands share. */
@@ -30,23 +31,7 @@ final class LabOptions {
       description = "How long a new leader waits before it writes (default: 5, or 1 with --auto).")
   @Nullable Double pauseSeconds;
 
-  @Option(
-      names = "--variable",
-      paramLabel = "NAME",
-      description = "The key that leaders write (default: " + Assignment.VARIABLE + ").")
-  @Nullable String variable;
-
-  @Option(
-      names = "--first",
-      paramLabel = "VALUE",
-      description = "The value that the first leader writes (default: see 'balsa node --help').")
-  @Nullable String first;
-
-  @Option(
-      names = "--second",
-      paramLabel = "VALUE",
-      description = "The value that the next leader writes (default: see 'balsa node --help').")
-  @Nullable String second;
+  @Mixin AssignmentOptions values = new AssignmentOptions();
 
   Path chosenDirectory() {
     return LabNodeArguments.chosenDirectory(directory);
@@ -63,7 +48,7 @@ final class LabOptions {
     if (Double.isNaN(pause)) {
       throw new IllegalArgumentException("invalid --pause: must be a number");
     }
-    Assignment assignment = LabNodeArguments.assignment(chosenDirectory(), variable, first, second);
+    Assignment assignment = values.assignment(chosenDirectory());
     RunPlan plan =
         new RunPlan(
             chosenDirectory(),

@@ -172,7 +172,7 @@ class SubmissionCommandsTest {
     Path dir = directory.resolve("work");
     assertThat(lab("init", "--course", profile, "--dir", dir.toString(), "--id", "jd7")).isZero();
     assertThat(lab("init", "--dir", dir.toString(), "--name", "Jane Doe")).isZero();
-    Assignment values = LabNodeArguments.assignment(dir, null, null, null);
+    Assignment values = new AssignmentOptions().assignment(dir);
     assertThat(values.variable() + values.first() + values.second())
         .matches("colorred-.{5}blue-.{5}");
     assertThat(lab("submit", "--dir", dir.toString()))

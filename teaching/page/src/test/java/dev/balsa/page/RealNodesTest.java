@@ -68,8 +68,8 @@ final class RealNodesTest {
       arguments.directory = Path.of(options.get(options.indexOf("--dir") + 1));
       arguments.supervised = options.contains("--supervised");
       arguments.pauseSeconds = 0;
-      arguments.first = "first";
-      arguments.second = "second";
+      arguments.values.first = "first";
+      arguments.values.second = "second";
       System.exit(LabNode.run(arguments));
     }
   }

@@ -70,7 +70,7 @@ final class SettledFiles {
     }
     long bytes = listed.stream().mapToLong(ListedFile::sizeBytes).sum();
     long stateBytes = process.store().sizeBytes();
-    long spareBytes = SPARE_TABLES * TablePlan.of(world.plan(), machine.id()).tableBytes();
+    long spareBytes = SPARE_TABLES * TablePlan.of(world.plan(), machine.id()).sizes().tableBytes();
     return bytes <= 2 * stateBytes + spareBytes
         ? null
         : "keeps " + bytes + " bytes in " + names + " for a state of " + stateBytes;

@@ -38,8 +38,8 @@ class RepairAfterCompactionTest {
         .filter(seed -> {
           TablePlan cleaned = TablePlan.of(plan(seed), CLEANED);
           TablePlan uncleaned = TablePlan.of(plan(seed), UNCLEANED);
-          return cleaned.memoryBytes() + cleaned.cacheBytes() == 0
-              && uncleaned.memoryBytes() + uncleaned.cacheBytes() == 0
+          return cleaned.sizes().memoryBytes() + cleaned.cacheBytes() == 0
+              && uncleaned.sizes().memoryBytes() + uncleaned.cacheBytes() == 0
               && uncleaned.snapshotDelayMillis() > 1_500;
         })
         .limit(10);

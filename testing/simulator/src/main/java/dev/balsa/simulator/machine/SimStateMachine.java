@@ -87,7 +87,7 @@ final class SimStateMachine {
    */
   private boolean requiresPause(StoreView view) {
     return view.hasTables()
-        && view.changesInMemory() / SPILLS_MAX >= tables.spillChanges()
+        && view.changesInMemory() / SPILLS_MAX >= tables.sizes().spillChanges()
         && view.heapBytes() / SPILLS_MAX > STREAM_BYTES_PER_LEASE * view.leases().size();
   }
 }

@@ -9,21 +9,16 @@ import java.util.concurrent.Executor;
 
 /**
  * How the member on one machine stores its state. The sizes are small enough for a few hundred
- * pairs to need spills, merges and cleaning. See {@link TableSettings} for most components.
+ * pairs to need spills, merges and cleaning.
  *
+ * @param sizes the settings, without a cache or a source of IDs
  * @param cacheBytes the capacity of the block cache
  * @param prefetches whether the member has threads that prefetch
  * @param deletionDelayMillis how long a replaced file remains after its last use
  * @param snapshotDelayMillis the time from a compaction to the snapshot that it needs
  */
 public record TablePlan(
-    long memoryBytes,
-    int spillChanges,
-    long spillBytes,
-    int blockBytes,
-    int stepBytes,
-    long tableBytes,
-    int changeTablesMax,
+    TableSettings sizes,
     long cacheBytes,
     boolean prefetches,
     int deletionDelayMillis,
@@ -42,13 +37,15 @@ public record TablePlan(
     long changesMin =
         Math.max(3, (plan.disk().syncNanos() + plan.turnDelayNanos() / 2) / NANOS_PER_CHANGE);
     return new TablePlan(
-        random.pick(List.of(0L, 0L, random.logUniform(512, 65_536), Long.MAX_VALUE)),
-        (int) random.logUniform(changesMin, changesMin + 200),
-        random.logUniform(changesMin * BYTES_PER_CHANGE, 1 << 20),
-        (int) random.logUniform(64, 4_096),
-        (int) random.logUniform(1_024, 1 << 20),
-        random.logUniform(512, 32_768),
-        random.between(4, 40),
+        TableSettings.IN_MEMORY
+            .withMemoryBytes(
+                random.pick(List.of(0L, 0L, random.logUniform(512, 65_536), Long.MAX_VALUE)))
+            .withSpillChanges((int) random.logUniform(changesMin, changesMin + 200))
+            .withSpillBytes(random.logUniform(changesMin * BYTES_PER_CHANGE, 1 << 20))
+            .withBlockBytes((int) random.logUniform(64, 4_096))
+            .withStepBytes((int) random.logUniform(1_024, 1 << 20))
+            .withTableBytes(random.logUniform(512, 32_768))
+            .withChangeTablesMax(random.between(4, 40)),
         random.pick(List.of(0L, 4_096L, 65_536L, 1L << 20)),
         random.below(2) == 0,
         random.pick(List.of(0, 100, 2_000)),
@@ -63,15 +60,6 @@ public record TablePlan(
 
   /** Returns the settings of one process, which draws the IDs of its tables from a generator. */
   public TableSettings settings(SeededRandom ids) {
-    return new TableSettings(
-        memoryBytes,
-        spillChanges,
-        spillBytes,
-        blockBytes,
-        stepBytes,
-        tableBytes,
-        changeTablesMax,
-        new BlockCache(cacheBytes),
-        ids::next);
+    return sizes.withCache(new BlockCache(cacheBytes)).withIds(ids::next);
   }
 }

@@ -58,8 +58,8 @@ class SimStateMachineTest {
     return LongStream.rangeClosed(1, 10_000)
         .mapToObj(Plan::of)
         .filter(plan -> plan.disk().tables())
-        .filter(plan -> TablePlan.of(plan, 1).memoryBytes() == 0)
-        .filter(plan -> TablePlan.of(plan, 1).spillChanges() == 3)
+        .filter(plan -> TablePlan.of(plan, 1).sizes().memoryBytes() == 0)
+        .filter(plan -> TablePlan.of(plan, 1).sizes().spillChanges() == 3)
         .findFirst()
         .orElseThrow();
   }
