@@ -28,7 +28,7 @@ final class DocTest {
   private static final Pattern CODE = Pattern.compile("(?ms)^\\s*```.*?^\\s*```\\s*?$|`[^`\\n]+`");
   private static final Pattern TEST = Pattern.compile("`(?:\\w+ )?([A-Z]\\w*Test)\\b");
   private static final Path DESIGN = ROOT.resolve("docs/design");
-  private static final int DESIGN_WORDS_MAX = 16_000;
+  private static final int CHAPTER_WORDS_MAX = 3_000;
   private static final Pattern CHAPTER_REFERENCE = Pattern.compile("docs/design/[\\w.#-]*\\w");
   private static final Pattern SECTION_LINK =
       Pattern.compile("\\]\\(((?:[\\w./-]+\\.md)?#[\\w-]+)\\)");
@@ -93,12 +93,13 @@ final class DocTest {
   }
 
   @Test
-  void chaptersStayWithinTheWordLimit() throws IOException {
-    int words = 0;
-    for (Path chapter : files(List.of("docs/design"), ".md")) {
-      words += Files.readString(chapter).split("\\s+").length;
+  void eachChapterStaysWithinTheWordLimit() throws IOException {
+    List<Path> chapters = files(List.of("docs/design"), ".md");
+    assertThat(chapters).isNotEmpty();
+    for (Path chapter : chapters) {
+      int words = Files.readString(chapter).split("\\s+").length;
+      assertThat(words).as("words in %s", chapter).isLessThanOrEqualTo(CHAPTER_WORDS_MAX);
     }
-    assertThat(words).as("words in the design chapters").isBetween(1, DESIGN_WORDS_MAX);
   }
 
   @Test
