@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @LintTest
 final class CheckReleaseTest {
   private static final String SCRIPT = "bin/check-release";
-  private static final String PAGE = "docs/internals/releasing.md";
+  private static final String TABLE = "target/check-release/results.md";
   private static final String CI = ".ci/run";
   private static final String ARCHIVE = "testing/acceptance/run archive";
   private static final String SEEDS = "bin/campaign seeds";
@@ -36,7 +36,6 @@ final class CheckReleaseTest {
     runner("bin/campaign", "fuzz seeds mutation pauses");
     runner("bin/fuzz", "wire");
     Files.copy(Sources.root().resolve(SCRIPT), root.resolve(SCRIPT), COPY_ATTRIBUTES);
-    write(PAGE, "before\n<!-- checks -->\n<!-- /checks -->\nafter\n");
     write("target/calls", "");
     assertThat(start("git init").waitFor()).isZero();
     commit(".gitignore", "target/\n");
@@ -46,11 +45,9 @@ final class CheckReleaseTest {
   void failureIsRecordedAndOnlyItIsRepeated() throws Exception {
     write("target/archive", "exit 1");
     assertThat(calls("", 1)).containsExactly(CI, ARCHIVE, SEEDS, FUZZ);
-    assertThat(root.resolve(PAGE))
+    assertThat(root.resolve(TABLE))
         .content()
-        .startsWith("before\n")
-        .containsPattern("\\| acceptance/archive \\| \\p{XDigit}{9} \\| FAILED \\| \\d+ \\|")
-        .endsWith("after\n");
+        .containsPattern("\\| acceptance/archive \\| \\p{XDigit}{9} \\| FAILED \\| \\d+ \\|");
     assertThat(calls("--status", 1)).isEmpty();
     assertThat(calls("ci", 0)).containsExactly(CI);
     write("target/archive", "");
@@ -67,26 +64,6 @@ final class CheckReleaseTest {
     assertThat(calls("", 0)).containsExactly(CI, ARCHIVE, FUZZ);
     commit("engine/core/src/main/A.java", "code");
     assertThat(calls("", 0)).containsExactly(CI, ARCHIVE, SEEDS, FUZZ);
-  }
-
-  @Test
-  void resultIsKeptOnlyIfNoLaterFixCanAffectIt() throws Exception {
-    assertThat(calls("", 0)).hasSize(4);
-    commitFix("first", "acceptance/archive, campaign/seeds, fuzz/wire");
-    commitFix("second", "acceptance/archive, fuzz/wire-other");
-    assertThat(calls("", 0)).containsExactly(CI, SEEDS, FUZZ);
-    commit("engine/core/src/main/A.java", "not listed");
-    commitFix("third", "acceptance/archive");
-    assertThat(calls("", 0)).containsExactly(CI, ARCHIVE, SEEDS, FUZZ);
-  }
-
-  private void commitFix(String code, String unaffectedChecks) throws Exception {
-    commit("engine/core/src/main/A.java", code);
-    assertThat(start("git rev-parse HEAD").waitFor()).isZero();
-    String hash = Files.readString(root.resolve("target/output")).substring(0, 9);
-    String table =
-        "<!-- fixes -->\n| %s | why | %s |\n<!-- /fixes -->\n".formatted(hash, unaffectedChecks);
-    commit(PAGE, Files.readString(root.resolve(PAGE)) + table);
   }
 
   @Test
