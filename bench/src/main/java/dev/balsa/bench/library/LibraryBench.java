@@ -4,6 +4,7 @@ import dev.balsa.bench.framework.Benchmark;
 import dev.balsa.bench.framework.InProcessCluster;
 import dev.balsa.bench.framework.LoadGenerator;
 import dev.balsa.bench.framework.Measurement;
+import dev.balsa.bench.framework.OutstandingOption;
 import dev.balsa.bench.framework.ProcessUsage;
 import dev.balsa.bench.framework.Row;
 import dev.balsa.core.Check;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Measures Balsa as a library: members and clients in one process, durable writes, one leader. */
@@ -33,13 +35,7 @@ public final class LibraryBench extends Benchmark {
       description = "Number of members, 1 to 9 (default: ${DEFAULT-VALUE}).")
   private int members = 3;
 
-  @Option(
-      names = "--outstanding",
-      split = ",",
-      defaultValue = "1,64,1024",
-      description =
-          "Concurrency levels (outstanding writes) to measure (default: ${DEFAULT-VALUE}).")
-  private List<Integer> outstanding = List.of();
+  @Mixin private final OutstandingOption outstanding = new OutstandingOption();
 
   @Option(
       names = "--bytes",
@@ -69,13 +65,13 @@ public final class LibraryBench extends Benchmark {
     Check.range("--members", members, 1, 9);
     Check.range("--bytes", bytes, 16, 1 << 20);
     Check.range("--rounds", rounds, 1, 100);
-    outstanding.forEach(each -> Check.range("--outstanding", each, 1, 100_000));
+    List<Integer> levels = outstanding.levels();
     List<Row> rows = new ArrayList<>();
     for (int round = 1; round <= rounds; round++) {
       Path data = directory.resolve("round-" + round);
       try (var cluster = InProcessCluster.start(members, data, starter(data))) {
         NumberedWrites writes = new NumberedWrites(cluster, bytes);
-        for (int each : outstanding) {
+        for (int each : levels) {
           progress("round %d of %d: %d outstanding".formatted(round, rounds, each));
           rows.add(measure(writes, round, each));
         }

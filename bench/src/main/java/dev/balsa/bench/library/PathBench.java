@@ -3,6 +3,7 @@ package dev.balsa.bench.library;
 import dev.balsa.bench.framework.Benchmark;
 import dev.balsa.bench.framework.InProcessCluster;
 import dev.balsa.bench.framework.LoadGenerator;
+import dev.balsa.bench.framework.OutstandingOption;
 import dev.balsa.bench.framework.Row;
 import dev.balsa.core.Check;
 import dev.balsa.net.Security;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Counts the work per write along the path that docs/design/driver.md#a-write describes. */
@@ -35,13 +37,7 @@ public final class PathBench extends Benchmark {
       description = "Number of members, 1 to 9 (default: ${DEFAULT-VALUE}).")
   private int members = 3;
 
-  @Option(
-      names = "--outstanding",
-      split = ",",
-      defaultValue = "1,64,1024",
-      description =
-          "Concurrency levels (outstanding writes) to measure (default: ${DEFAULT-VALUE}).")
-  private List<Integer> outstanding = List.of();
+  @Mixin private final OutstandingOption outstanding = new OutstandingOption();
 
   @Option(
       names = "--seconds",
@@ -63,7 +59,7 @@ public final class PathBench extends Benchmark {
   protected boolean run(Path directory) throws Exception {
     Check.range("--members", members, 1, 9);
     Check.range("--seconds", seconds, 1, 3600);
-    outstanding.forEach(each -> Check.range("--outstanding", each, 1, 100_000));
+    List<Integer> levels = outstanding.levels();
     if (!ThreadWakeUps.AVAILABLE) {
       throw new IllegalArgumentException("this benchmark reads /proc, so it requires Linux");
     }
@@ -74,7 +70,7 @@ public final class PathBench extends Benchmark {
             directory,
             config -> BalsaContestant.start(config, new Security.LoopbackOnly()))) {
       NumberedWrites writes = new NumberedWrites(cluster, BYTES);
-      for (int each : outstanding) {
+      for (int each : levels) {
         progress(each + " outstanding");
         try (LoadGenerator load = writes.start(each)) {
           rows.add(count(cluster.members(), load, each));

@@ -2,6 +2,7 @@ package dev.balsa.bench.library;
 
 import dev.balsa.bench.framework.Benchmark;
 import dev.balsa.bench.framework.ChartOption;
+import dev.balsa.bench.framework.OutstandingOption;
 import dev.balsa.core.Check;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,13 +34,7 @@ public final class PeersBench extends Benchmark {
   /** Runs the code for small batches often, and leaves CPU time for the compilers. */
   private static final int WARM_UP_OUTSTANDING = 4;
 
-  @Option(
-      names = "--outstanding",
-      split = ",",
-      defaultValue = "1,64,1024",
-      description =
-          "Concurrency levels (outstanding writes) to measure (default: ${DEFAULT-VALUE}).")
-  private List<Integer> outstanding = List.of();
+  @Mixin private final OutstandingOption outstanding = new OutstandingOption();
 
   @Option(
       names = "--warm-up",
@@ -65,7 +60,8 @@ public final class PeersBench extends Benchmark {
   protected boolean run(Path directory) throws IOException, InterruptedException {
     Check.range("--warm-up", warmUpSeconds, 0, 600);
     Check.range("--rounds", rounds, 1, 100);
-    outstanding.forEach(each -> Check.range("--outstanding", each, 1, 100_000));
+    // The levels ascend, so that work left over from a heavy load does not fall into a light one.
+    List<Integer> levels = outstanding.levels().stream().distinct().sorted().toList();
     Files.createDirectories(OUTPUT);
     List<ContestantProcess> jvms = new ArrayList<>();
     try {
@@ -78,13 +74,13 @@ public final class PeersBench extends Benchmark {
                   library, directory.resolve(name), OUTPUT.resolve(name + ".log")));
         }
       }
-      return report(measure(jvms));
+      return report(measure(jvms, levels));
     } finally {
       jvms.forEach(ContestantProcess::close);
     }
   }
 
-  private PeersTable measure(List<ContestantProcess> jvms)
+  private PeersTable measure(List<ContestantProcess> jvms, List<Integer> levels)
       throws IOException, InterruptedException {
     for (ContestantProcess jvm : jvms) {
       jvm.awaitReady();
@@ -92,8 +88,6 @@ public final class PeersBench extends Benchmark {
     for (ContestantProcess jvm : jvms) {
       jvm.suspend();
     }
-    // The levels ascend, so that work left over from a heavy load does not fall into a light one.
-    List<Integer> levels = outstanding.stream().distinct().sorted().toList();
     int second = 0;
     for (int level : warmUp(warmUpSeconds, levels)) {
       progress("warming up: second %d of %d".formatted(++second, warmUpSeconds));

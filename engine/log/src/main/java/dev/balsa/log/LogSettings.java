@@ -86,11 +86,6 @@ public record LogSettings(
     return with().segmentBytes(newSegmentBytes).recordBytesMax(newRecordBytesMax).build();
   }
 
-  /** Returns a copy with the given maximum batch size and entry cache size. */
-  public LogSettings withMemory(int newBatchBytesMax, long newTailBytesMax) {
-    return withBatchBytesMax(newBatchBytesMax).withTailBytesMax(newTailBytesMax);
-  }
-
   /** Returns the size of the largest payload that fits in a segment of the given size. */
   public static int recordBytesLimit(int segmentBytes) {
     return Sectors.contentBytes(segmentBytes) - OVERHEAD_BYTES;

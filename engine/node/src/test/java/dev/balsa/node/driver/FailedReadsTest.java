@@ -65,7 +65,11 @@ class FailedReadsTest {
     disk = new FaultyDisk(FileDisk.at(directory));
     log =
         SegmentedLog.open(
-            disk, LogSettings.DEFAULT.withSizes(1 << 16, 1 << 12).withMemory(1 << 16, 0));
+            disk,
+            LogSettings.DEFAULT
+                .withSizes(1 << 16, 1 << 12)
+                .withBatchBytesMax(1 << 16)
+                .withTailBytesMax(0));
     for (int index = 1; index <= 100; index++) {
       Entry entry = new Entry(index, 1, EntryKind.COMMAND, Bytes.utf8("x".repeat(2000)));
       log.append(new HardState(1, 1), List.of(entry));

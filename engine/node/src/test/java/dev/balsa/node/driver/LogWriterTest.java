@@ -34,7 +34,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LogWriterTest {
   private static final LogSettings SETTINGS =
-      LogSettings.DEFAULT.withSizes(1 << 16, 1 << 12).withMemory(1 << 16, 0);
+      LogSettings.DEFAULT
+          .withSizes(1 << 16, 1 << 12)
+          .withBatchBytesMax(1 << 16)
+          .withTailBytesMax(0);
 
   private static final long PAUSE_NANOS = 800_000_000;
 

@@ -102,7 +102,7 @@ public record MemberSettings(
         NodeLimits.DEFAULT.withQueueBytes(
             Math.min(queues.proposalBytesMax(), waitingBytes),
             Math.min(queues.peerBytesMax(), 2 * waitingBytes)),
-        log.withMemory(log.batchBytesMax(), Math.min(log.tailBytesMax(), cacheBytes)),
+        log.withTailBytesMax(Math.min(log.tailBytesMax(), cacheBytes)),
         NetLimits.DEFAULT,
         SnapshotLimits.DEFAULT.limitedTo(waitingBytes / arrayInflation(heapBytes)),
         StoreLimits.DEFAULT

@@ -68,7 +68,8 @@ public final class CalmPlan {
         snapshots,
         LogSettings.DEFAULT
             .withSizes(segmentBytes, COMMAND_BYTES_MAX)
-            .withMemory(8192, 4096)
+            .withBatchBytesMax(8192)
+            .withTailBytesMax(4096)
             .withSnapshotChunkBytes(1024),
         network,
         leadership);

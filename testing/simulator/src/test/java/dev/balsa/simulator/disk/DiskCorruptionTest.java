@@ -24,7 +24,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 class DiskCorruptionTest {
   private static final int TRIES = 400;
   private static final LogSettings SETTINGS =
-      LogSettings.DEFAULT.withSizes(8192, 1500).withMemory(1024, 0).withOwner(7);
+      LogSettings.DEFAULT
+          .withSizes(8192, 1500)
+          .withBatchBytesMax(1024)
+          .withTailBytesMax(0)
+          .withOwner(7);
 
   private static SimDisk disk(int attempt) {
     SimDisk disk = new SimDisk(new SeededRandom(attempt));
