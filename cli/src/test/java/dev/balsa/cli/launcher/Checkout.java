@@ -21,6 +21,7 @@ final class Checkout {
       """
       #!/bin/sh
       echo "LC_ALL=${LC_ALL-unset}"
+      echo "LANGUAGE=${LANGUAGE-unset}"
       for word; do
         printf '<%s>\\n' "$word"
         case $word in -XX:AOTCacheOutput=*) echo cache >"${word#*=}" ;; esac

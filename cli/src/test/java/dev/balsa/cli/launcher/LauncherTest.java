@@ -127,6 +127,14 @@ class LauncherTest {
     assertThat(locale(checkout.with("LC_CTYPE", chosen))).isEqualTo("LC_ALL=unset");
   }
 
+  @Test
+  void membersGetUntranslatedSystemErrors() throws Exception {
+    String launcher = checkout.with("LANGUAGE", "de").root.resolve("balsa").toString();
+    assertThat(checkout.run(directory, launcher, "node")).contains("LANGUAGE=en");
+    assertThat(checkout.run(directory, launcher, "etcd")).contains("LANGUAGE=en");
+    assertThat(checkout.run(directory, launcher, "status")).contains("LANGUAGE=de");
+  }
+
   private String locale(Checkout where) throws IOException, InterruptedException {
     return where.run(directory, where.root.resolve("balsa").toString(), "status").stream()
         .filter(line -> line.startsWith("LC_ALL="))
@@ -260,7 +268,7 @@ class LauncherTest {
 
     // The image has no shell, so it can run neither the launcher nor an out-of-memory command.
     List<String> withoutShell =
-        etcd.subList(1, etcd.indexOf("<etcd>")).stream()
+        etcd.subList(2, etcd.indexOf("<etcd>")).stream()
             .filter(
                 word -> !word.contains("OnOutOfMemoryError") && !word.contains("server.options"))
             .map(word -> word.replace(root.toString(), "/usr/lib/balsa").replaceAll("[<>]", ""))
