@@ -39,6 +39,12 @@ replicates() { sql "$1" "insert into numbers values ($3)" && within 60 prints "^
 # member_of N: prints the member to which a server is connected.
 member_of() { ss -Htnp | awk -v pid="pid=${patronis[$1]}," 'index($0, pid) && sub(/.*:/, "", $5) && $5 < 2400 { print ($5 - 2379) / 2; exit }'; }
 
+# stall N: writes through another member, and succeeds once member N has no room left in its log, so that its reads fail.
+stall() {
+  printf %01000000d 0 | etcdctl --endpoints "$(client_url $((($1 + 1) % 3)))" put /ballast/last >/dev/null &&
+    ! etcdctl --endpoints "$(client_url "$1")" --command-timeout 3s get key
+}
+
 run() {
   local full
   # The postgres user may not have access to the checkout. The mount is private to this suite.
@@ -66,6 +72,7 @@ run() {
   check 'a row reaches it' replicates 1 2 3
   full=$(member_of 1)
   check "the disk of the primary's member fills up" fill_disk member "$full"
+  within 120 stall "$full" >stall.log 2>&1 || return
   check 'the primary survives that for longer than a lease' not within 25 not has_role 1 primary
   check 'the member resumes when it has space' free_disk member "$full"
   kill -KILL "${pids[$(leader)]}"

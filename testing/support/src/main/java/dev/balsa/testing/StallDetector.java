@@ -22,10 +22,9 @@ final class StallDetector {
   static final int SAMPLE_MILLIS = 250;
   static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(SAMPLE_MILLIS);
 
-  private static final int IDLE_SECONDS_MAX = 15;
   private static final int IDLE_SECONDS_MAX_WITH_TIMERS = 60;
 
-  private static volatile int idleSecondsMax = IDLE_SECONDS_MAX;
+  private static volatile int idleSecondsMax = 15;
 
   /**
    * Raises the limit once this JVM runs a tier whose tests may wait for real timers. Registered for

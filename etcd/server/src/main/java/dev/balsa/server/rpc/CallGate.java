@@ -197,6 +197,9 @@ public final class CallGate implements Interceptor, AutoCloseable {
     for (Call stream : movable) {
       if (leaderlessChecks > LEADERLESS_CHECKS && requiresLeader(stream)) {
         stream.respond(ApiError.NO_LEADER);
+      } else if (isFailing && stream.isJson()) {
+        // Patroni changes members if its connection fails, but not after an error response.
+        stream.abort();
       } else if (isFailing) {
         stream.goAway();
         stream.respond(ApiError.of(ApiError.UNAVAILABLE, "etcdserver: request timed out"));

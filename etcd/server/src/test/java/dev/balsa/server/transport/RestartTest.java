@@ -69,6 +69,7 @@ class RestartTest {
     AutoSteppedCluster cluster = TestServer.ledByMember2(Kind.LOW_PRIORITY, 1, 2);
     try (TestServer served = new TestServer(cluster);
         RawHttp2 renewing = new RawHttp2(served);
+        RawHttp json = served.connect();
         RawHttp2 health = new RawHttp2(served);
         RawHttp2 first = new RawHttp2(served);
         RawHttp2 second = new RawHttp2(served)) {
@@ -79,6 +80,10 @@ class RestartTest {
       health.await(DATA, 1);
       served.local.inject(Fault.APPLIER_PAUSED);
       call(renewing, 1, "Lease/LeaseKeepAlive", LeaseKeepAliveRequest.getDefaultInstance());
+      json.send(RawHttp.request("POST", "/v3/lease/keepalive", "{}"));
+      Await.until(
+          "both renewals have arrived",
+          () -> served.methods().stream().anyMatch(each -> each.openCalls() == 2));
       // A call that arrived after the member became unavailable would be redirected instead.
       served.local.awaitRequests(1);
       while (!availability.isFailing()) {
@@ -94,6 +99,7 @@ class RestartTest {
               .isEqualTo(path.matches("/readyz|/health") ? 503 : 200);
         }
       }
+      assertThat(json.read(1)).as("the response before the connection closes").isEmpty();
       renewing.await(GOAWAY, 0);
       renewing.await(Frame::isTrailers);
 
