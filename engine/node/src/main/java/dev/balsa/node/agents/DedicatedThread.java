@@ -44,11 +44,6 @@ final class DedicatedThread implements AgentRunner {
     return AgentRunner.describeLocation(thread);
   }
 
-  /** Returns whether the thread is parked because it has no work. */
-  boolean isAsleep() {
-    return thread.getState() == Thread.State.TIMED_WAITING;
-  }
-
   @Override
   public boolean isAlive() {
     return thread.isAlive();

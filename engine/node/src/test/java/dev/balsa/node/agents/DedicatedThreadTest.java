@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.NanoClock;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.OptionModel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -57,7 +58,7 @@ class DedicatedThreadTest {
   void parksWhenIdleAndExitsWithNode() throws Exception {
     IdleAgent agent = new IdleAgent() {};
     DedicatedThread runner = start(agent);
-    Await.until("asleep", runner::isAsleep);
+    awaitParked(runner);
     assertThat(agent.turns).hasValueLessThan(10);
     assertThat(runner.isCurrent()).isFalse();
     lifecycle.stop();
@@ -83,7 +84,7 @@ class DedicatedThreadTest {
     mailbox.setRunner(runner);
     for (int i = 0; i < 100; i++) {
       if (i % 10 == 0) {
-        Await.until("asleep", runner::isAsleep);
+        awaitParked(runner);
       }
       mailbox.add("piece " + i);
       assertThat(received.take()).isEqualTo("piece " + i);
@@ -128,7 +129,7 @@ class DedicatedThreadTest {
           }
         };
     DedicatedThread runner = start(agent);
-    Await.until("asleep", runner::isAsleep);
+    awaitParked(runner);
     assertThat(agent.turns).hasValueLessThan(10);
     lifecycle.stop();
     ended.await();
@@ -147,5 +148,10 @@ class DedicatedThreadTest {
     start(agent);
     ended.await();
     assertThat(lifecycle.failure()).isSameAs(broken);
+  }
+
+  private static void awaitParked(DedicatedThread runner) {
+    Thread thread = (Thread) OptionModel.read(runner, "thread");
+    Await.until("the thread is parked", () -> thread.getState() == Thread.State.TIMED_WAITING);
   }
 }
