@@ -9,7 +9,7 @@ rem neither blocks nor delayed expansion.
 setlocal EnableExtensions DisableDelayedExpansion
 set "root=%~dp0"
 if not exist "%root%lib\balsa.jar" goto not_unpacked
-if "%~1 %~2"=="lab code" goto find_jdk
+for %%c in (code init check submit) do if "%~1 %~2"=="lab %%c" goto find_jdk
 for %%c in (page run faq help --help version --version) do if "%~1"=="%%c" goto find_jdk
 if not "%~1"=="" >&2 echo This command needs WSL2: https://learn.microsoft.com/windows/wsl/install
 if not "%~1"=="" >&2 echo In its Linux terminal, install a JDK 25, unpack the ZIP, and run: sh balsa doctor
@@ -17,6 +17,9 @@ if not "%~1"=="" >&2 echo In its Linux terminal, install a JDK 25, unpack the ZI
 >&2 echo   .\balsa.cmd page             opens the interactive lesson
 >&2 echo   .\balsa.cmd run FILE.java    runs a program that uses Balsa
 >&2 echo   .\balsa.cmd lab code         lets you write Raft yourself
+>&2 echo   .\balsa.cmd lab init         creates your lab directory
+>&2 echo   .\balsa.cmd lab check        checks that directory
+>&2 echo   .\balsa.cmd lab submit       packs your work
 exit /b 2
 
 :find_jdk
@@ -41,9 +44,11 @@ if defined jdk goto start
 exit /b 2
 
 :start
+rem Java rejects a path with quotes, which PATH may contain.
+set "PATH=%PATH:"=%"
 set "options=-XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=deny"
 if "%~1 %~x2"=="run .java" if exist "%~2" goto run_source
-"%jdk%\bin\java.exe" %options% %BALSA_JAVA_OPTS% "-Dbalsa.page=%root%lib\page\index.html" -jar "%root%lib\balsa.jar" %*
+"%jdk%\bin\java.exe" %options% %BALSA_JAVA_OPTS% "-Dbalsa.page=%root%lib\page\index.html" "-Dbalsa.challenges=%root%lib\page\challenges.jar" -jar "%root%lib\balsa.jar" %*
 exit /b %errorlevel%
 
 :run_source

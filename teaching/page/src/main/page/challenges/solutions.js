@@ -5,8 +5,8 @@ import { recall, remember } from '../memory.js';
 import { challengeTexts } from './texts-challenges.js';
 
 export const CHALLENGE_IDS = Object.keys(challengeTexts.challenges);
-export const STUDENT_NUMBER = /^[\w-]{0,40}$/;
-const SOLUTION_LINK = /^break-raft\/([a-z-]+)\?student=([\w-]{0,40})&start=(\d{1,7})&core=[0-9a-f]{8}&moves=(.*)$/;
+export const STUDENT_NUMBER = /^[\w./-]{0,40}$/;
+const SOLUTION_LINK = /^break-raft\/([a-z-]+)\?student=([\w./-]{0,40})&start=(\d{1,7})&core=[0-9a-f]{8}&moves=(.*)$/;
 const STUDENT_KEY = 'balsa.student';
 const SOLUTIONS_KEY = 'balsa.challenges';
 const LINKS_KEPT_MAX = 100;

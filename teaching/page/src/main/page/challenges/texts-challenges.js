@@ -14,7 +14,7 @@ export const challengeTexts = {
     + 'You are the network and the clock: a timer expires only when you say so, and a message arrives only when you deliver it.',
   studentLabel: 'Student number',
   studentHelp: 'If you will hand in your solutions, enter the number that you gave the lab. It determines your starting states.',
-  badStudent: 'A student number can contain letters, digits, _ and -.',
+  badStudent: 'A student number can contain letters, digits and / . _ - but no spaces.',
   solvedMark: ' (solved)',
   save: count => `Save challenges.txt (${count} solved)`,
   load: 'Load challenges.txt',

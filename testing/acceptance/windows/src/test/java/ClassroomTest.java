@@ -45,7 +45,7 @@ class ClassroomTest {
 
   @Test
   void otherCommandsSayThatTheyNeedWsl() throws Exception {
-    for (String command : List.of("doctor", "lab", "lab init --dir my-lab", "node --node 1")) {
+    for (String command : List.of("doctor", "lab", "lab watch", "node --node 1")) {
       expect(command, 2, "This command needs WSL2");
     }
     expect("", 2, "balsa.cmd lab code");
@@ -109,6 +109,19 @@ class ClassroomTest {
     String solution = Files.readString(Path.of("solution.txt"));
     Files.writeString(root.resolve("my-raft/MyRaft.java"), solution.replace("\n", "\r\n"));
     expect("lab code", 0, "ok    Stage 4");
+  }
+
+  @Test
+  void submitsCodeWithoutARun() throws Exception {
+    environment.put("PATH", "\"" + SYSTEM + "\";" + SYSTEM);
+    expect("lab code", 0, "Created");
+    expect("lab init --dir my-lab --id 2021/CS/045 --name \"Jo O'Brien\" --section A", 0, "my-lab");
+    Files.writeString(
+        root.resolve("my-lab/challenges.txt"),
+        "#break-raft/pre-vote?student=A1&start=1&core=00000000&moves=run");
+    expect("lab submit --dir my-lab", 1, "Submit this file");
+    expect("lab check my-lab\\A_2021+CS+045_Jo-OBrien_E4.zip", 1, "MyRaft.java is included");
+    expect("lab check my-lab", 1, "the link was made for student A1");
   }
 
   private void expect(String arguments, int exitCode, String text) throws Exception {

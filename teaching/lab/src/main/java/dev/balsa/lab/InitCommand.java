@@ -76,7 +76,9 @@ final class InitCommand implements Callable<Integer> {
           named != null
               ? named
               : Path.of(
-                  srn == null ? LabNodeArguments.DIRECTORY_DEFAULT : requested.directory(srn));
+                  srn == null
+                      ? LabNodeArguments.DIRECTORY_DEFAULT
+                      : requested.directory(new Student(srn, "", "")));
       Student before = Student.of(directory);
       student =
           new Student(

@@ -1,5 +1,7 @@
 package dev.balsa.lab;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.balsa.lab.code.Checker;
 import dev.balsa.lab.evidence.Browser;
 import dev.balsa.lab.evidence.EvidencePage;
@@ -26,7 +28,6 @@ import dev.balsa.lab.submission.Student;
 import dev.balsa.server.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -188,7 +189,8 @@ final class SubmissionCommands {
         "The archive contains the nodes' files, a report, and quiz.json, challenges.txt,"
             + " answers.txt and Node.java if they are in the directory. It takes"
             + " MyRaft.java from there or from my-raft.",
-        "Exit codes: 1 a check failed, 2 invalid usage, 3 a node is still running."
+        "Exit codes: 1 a check failed, but the archive was created; 2 invalid usage; 3 a node is"
+            + " still running."
       })
   static final class Submit extends SubmissionCommand {
     @Option(
@@ -239,20 +241,17 @@ final class SubmissionCommands {
         }
       }
       String name = course.archive(inspection.student());
-      String archive =
-          result.passed()
-              ? shown(Archive.write(directory, name, reports(directory, name, inspection)))
-                  .toString()
-              : "";
+      Path archive = shown(Archive.write(directory, name, reports(directory, name, inspection)));
       if (json) {
-        out().println(GradeTable.json(result).text("archive", archive).end());
-      } else if (result.passed()) {
+        out().println(GradeTable.json(result).text("archive", archive.toString()).end());
+      } else {
         out().println("Submit this file: " + Shell.quote(archive));
       }
       if (!result.passed()) {
         throw new ExitException(
             ExitCode.FAILED,
-            "No archive was created because a check failed. See: balsa faq a-lab-check-fails");
+            "The archive does not pass steps 2a to 2c. If they are not assigned, submit it as it is."
+                + " Otherwise, see: balsa faq a-lab-check-fails");
       }
       return ExitCode.DONE;
     }
@@ -279,14 +278,12 @@ final class SubmissionCommands {
       Path html = directory.resolve(name + ".html");
       Path pdf = directory.resolve(name + ".pdf");
       String title = String.valueOf(shown(directory).getFileName());
-      Files.writeString(html, EvidencePage.html(inspection, title, layout, machine));
+      Files.write(html, EvidencePage.html(inspection, title, machine).getBytes(UTF_8));
       Map<String, byte[]> reports = new TreeMap<>();
-      reports.put("report.html", Files.readAllBytes(html));
-      reports.put(
-          ArchiveFiles.MACHINE,
-          (String.join("\n", machine) + "\n").getBytes(StandardCharsets.UTF_8));
+      reports.put(ArchiveFiles.REPORT, Files.readAllBytes(html));
+      reports.put(ArchiveFiles.MACHINE, (String.join("\n", machine) + "\n").getBytes(UTF_8));
       if (inspection.code() != null) {
-        reports.put(ArchiveFiles.CODE, inspection.code().getBytes(StandardCharsets.UTF_8));
+        reports.put(ArchiveFiles.CODE, inspection.code().getBytes(UTF_8));
       }
       Files.deleteIfExists(pdf);
       Optional<Browser> browser = Browser.find();
@@ -393,7 +390,8 @@ final class SubmissionCommands {
     @Option(
         names = "--reports",
         paramLabel = "DIR",
-        description = "Output directory for the regenerated reports (default: ${DEFAULT-VALUE}).")
+        description =
+            "Output directory for each student's report, code and answers (default: ${DEFAULT-VALUE}).")
     private Path reports = Path.of("balsa-reports");
 
     @Option(names = "--need-quiz", description = "Fail students who have no valid quiz.json.")

@@ -1,5 +1,6 @@
 package dev.balsa.lab;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.lab.evidence.Browser;
@@ -80,7 +81,7 @@ class SubmissionCommandsTest {
   }
 
   @Test
-  void rejectsUnfinishedExercise() throws IOException {
+  void submitNeedsAStudentAndStoppedNodes() throws IOException {
     String dir = directory.toString();
     assertThat(lab("submit", "--dir", dir))
         .as("no working directory")
@@ -89,7 +90,6 @@ class SubmissionCommandsTest {
     assertThat(lab("submit", "--dir", dir)).as("no name").isEqualTo(ExitCode.USAGE.number());
     assertThat(lab("init", "--dir", dir, "--name", "Asha Rao", "--section", "B")).isZero();
     assertThat(Student.of(directory)).isEqualTo(LabFixtures.ASHA);
-    assertThat(lab("submit", "--dir", dir)).as("not done").isEqualTo(ExitCode.FAILED.number());
     assertThat(lab("check", dir)).isEqualTo(ExitCode.FAILED.number());
     try (var _ = RunningNode.start(directory, 1)) {
       assertThat(lab("submit", "--dir", dir))
@@ -97,6 +97,38 @@ class SubmissionCommandsTest {
           .isEqualTo(ExitCode.SECOND_COPY.number());
       assertThat(directory.resolve(FILE + ".zip")).doesNotExist();
     }
+  }
+
+  @Test
+  @BrowserTest
+  void codeAloneIsSubmittedAndReported() throws IOException {
+    Path code = Files.createDirectory(directory.resolve("my-raft")).resolve("MyRaft.java");
+    Files.writeString(code, "List<Mine>");
+    String work = directory.resolve("work").toString();
+    assertThat(
+            lab(
+                "init",
+                "--dir",
+                work,
+                "--id",
+                "2021/CS/045",
+                "--name",
+                "O’Brien",
+                "--section",
+                "B"))
+        .isZero();
+
+    assertThat(lab("submit", "--dir", work)).isEqualTo(ExitCode.FAILED.number());
+
+    Path archive = Path.of(work, "B_2021+CS+045_OBrien_E4.zip");
+    assertThat(printed.toString()).contains("Submit this file: " + archive);
+    Path reports = directory.resolve("reports");
+    assertThat(lab("grade", archive.toString(), "--reports", reports.toString())).isZero();
+    assertThat(printed.toString()).contains("2021/CS/045  O’Brien  FAIL").doesNotContain("note");
+    assertThat(reports.resolve("2021+CS+045.MyRaft.java")).hasSameBinaryContentAs(code);
+    assertThat(reports.resolve("2021+CS+045.report.html"))
+        .content(UTF_8)
+        .containsSubsequence("O’Brien, 2021/CS/045", "has not been run", "List&lt;Mine&gt;");
   }
 
   @Test
@@ -175,9 +207,7 @@ class SubmissionCommandsTest {
     Assignment values = new AssignmentOptions().assignment(dir);
     assertThat(values.variable() + values.first() + values.second())
         .matches("colorred-.{5}blue-.{5}");
-    assertThat(lab("submit", "--dir", dir.toString()))
-        .as("no section is required, but a run is")
-        .isEqualTo(ExitCode.FAILED.number());
+    assertThat(Course.of(dir).missingOptions(Student.of(dir))).as("no section").isEmpty();
 
     Student jane = Student.of(dir);
     LabFixtures.directory(dir, jane, SimulatedRun.exercise(values, 0));
@@ -193,7 +223,10 @@ class SubmissionCommandsTest {
             "jd7    Jane Doe  ok      ok  ok  ok  -     -");
     assertThat(lab("grade", archive.toString(), "--reports", reports)).isZero();
     assertThat(printed.toString()).contains("1 failed", "check --course");
-    assertThat(Path.of(reports)).as("the outdated report is deleted").isEmptyDirectory();
+    assertThat(Path.of(reports, "jd7.report.html"))
+        .content(UTF_8)
+        .contains("check --course")
+        .doesNotContain("✓");
 
     Files.writeString(Path.of(profile), "variable = shade");
     assertThat(lab("init", "--course", profile, "--dir", dir.toString()))

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @BrowserTest
 final class BreakRaftTest {
-  private static final String STUDENT = "PES1UG20CS001";
+  private static final String STUDENT = "2021/CS.045";
   private static final Map<Challenge, String> PROPERTIES =
       Map.of(
           Challenge.ONE_VOTE, "Election Safety",

@@ -36,7 +36,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 @FaultsTest
 final class ChallengesTest {
   private static final List<String> STUDENTS =
-      IntStream.range(0, 12).mapToObj(i -> "PES1UG20CS0" + (10 + i)).toList();
+      IntStream.range(0, 12)
+          .mapToObj(i -> (i == 0 ? "2021/CS.0" : "PES1UG20CS0") + (10 + i))
+          .toList();
 
   private static URLClassLoader loader;
   private static BiFunction<String, String, List<String>> weakened;

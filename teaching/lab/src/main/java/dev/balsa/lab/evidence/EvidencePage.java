@@ -3,6 +3,7 @@ package dev.balsa.lab.evidence;
 import static dev.balsa.lab.evidence.Markup.text;
 
 import dev.balsa.lab.nodefiles.Layout;
+import dev.balsa.lab.submission.ArchiveFiles;
 import dev.balsa.lab.submission.Inspection;
 import dev.balsa.lab.submission.Quiz;
 import dev.balsa.lab.submission.Scenes;
@@ -10,12 +11,12 @@ import dev.balsa.lab.submission.Step;
 import dev.balsa.lab.transcript.Moment;
 import dev.balsa.lab.transcript.Moment.Committed;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renders the report as one self-contained HTML file without scripts. It covers steps 1a, 2a, 2b
- * and 2c, each labeled with the name of the working directory.
+ * Renders the report as one self-contained HTML file without scripts. It says what is missing, and
+ * then shows the steps that were done, each labeled with the name of the working directory, and the
+ * files that the student wrote. It shows nothing of a rejected run.
  */
 public final class EvidencePage {
   private static final long BEFORE_NANOS = 2_000_000_000L;
@@ -44,6 +45,7 @@ public final class EvidencePage {
       h1 { font-size: 27px; line-height: 1.2; letter-spacing: -.02em; margin: 0; }
       h2 { font-size: 19px; margin: 0 0 4px; }
       header p, .soft { color: var(--soft); }
+      .fault { color: var(--harm); font-weight: 600; overflow-wrap: anywhere; }
       section { border-top: 1px solid var(--line); padding: 22px 0 14px; break-inside: avoid; }
       ul { list-style: none; margin: 4px 0 14px; padding: 0; }
       li b { color: var(--good); font-weight: 600; }
@@ -70,25 +72,32 @@ public final class EvidencePage {
 
   private final Inspection inspection;
   private final String directory;
-  private final Layout layout;
   private final StringBuilder out = new StringBuilder();
 
-  private EvidencePage(Inspection inspection, String directory, Layout layout) {
+  private EvidencePage(Inspection inspection, String directory) {
     this.inspection = inspection;
     this.directory = directory;
-    this.layout = layout;
   }
 
   /**
    * Returns the report as HTML.
    *
-   * @param inspection the inspection of a run that contains every step
    * @param directory the name of the working directory
    * @param machine the findings of step 1a, one per line
    */
-  public static String html(
-      Inspection inspection, String directory, Layout layout, List<String> machine) {
-    return new EvidencePage(inspection, directory, layout).html(machine);
+  public static String html(Inspection inspection, String directory, List<String> machine) {
+    return new EvidencePage(inspection, directory).html(machine);
+  }
+
+  /** Returns a report from {@link #html} in which a reason for rejecting the run replaces it. */
+  public static String withoutRun(String html, String reason) {
+    return html.substring(0, html.indexOf("<main>"))
+        + fault(reason)
+        + html.substring(html.indexOf("</main>") + "</main>".length());
+  }
+
+  private static String fault(String reason) {
+    return "<p class=\"fault\">✗ Not passed: " + text(reason) + "</p>\n";
   }
 
   private String html(List<String> machine) {
@@ -105,30 +114,53 @@ public final class EvidencePage {
         .append(text(directory))
         .append("</h1>\n<p>")
         .append(text(section.isEmpty() ? who : who + ", section " + section))
-        .append("</p>\n<p>This report was generated from the nodes' transcripts. ")
+        .append("</p>\n<p>")
         .append(text(quiz()))
-        .append("</p>\n<p>Each diagram has one timeline per node. A circle marks a start, a cross ")
+        .append(inspection.code() == null ? " No " + ArchiveFiles.CODE + " was included." : "");
+    ArchiveFiles.WRITTEN_WORK.stream()
+        .filter(file -> !inspection.writtenWork().containsKey(file))
+        .forEach(file -> out.append(" No ").append(file).append(" was included."));
+    inspection.notes().forEach(note -> out.append("</p>\n<p>").append(text(note)));
+    out.append("</p></header>\n<main>");
+    if (inspection.run() instanceof Inspection.Run.Accepted run) {
+      run(run, machine);
+    } else {
+      out.append(fault(inspection.rejectionReason()));
+    }
+    out.append("</main>\n");
+    inspection.writtenWork().forEach(this::listing);
+    if (inspection.code() != null) {
+      listing(ArchiveFiles.CODE, inspection.code());
+    }
+    return out.append("</body></html>\n").toString();
+  }
+
+  private void run(Inspection.Run.Accepted run, List<String> machine) {
+    run.steps().stream()
+        .filter(step -> !step.outcome().passed())
+        .forEach(step -> out.append(fault(step.part() + ": " + step.outcome().text())));
+    out.append("<p class=\"soft\">The diagrams were generated from the nodes' transcripts. ")
+        .append("Each has one timeline per node. A circle marks a start, a cross ")
         .append("a stop, a bar a period as the leader, and a square the moment at which the node ")
-        .append("learned that a command was committed. Colors stand for terms.</p></header>\n");
+        .append("learned that a command was committed. Colors stand for terms.</p>\n");
     out.append("<section><h2>1a. The machine</h2>\n<p class=\"soft\">")
         .append(text(directory))
         .append("</p>\n<pre>")
         .append(text(String.join("\n", machine)))
         .append("</pre></section>\n");
-    Scenes scenes = Objects.requireNonNull(inspection.scenes(), "no run");
+    Scenes scenes = run.scenes();
     Moment first = inspection.moments().getFirst();
     picture("2a", "Leader election and log replication", ELECTION, first, scenes.first());
     picture(
         "2b", "The leader stops, and another is elected", FAILOVER, scenes.ends(), scenes.second());
     picture(
         "2c", "The old leader rejoins as a follower", REJOIN, scenes.returns(), scenes.caughtUp());
-    inspection
-        .writtenWork()
-        .forEach((file, content) ->
-            out.append(
-                "<section><h2>%s</h2><pre>%s</pre></section>\n"
-                    .formatted(file, text(content.replace("\r", "").replace("\t", "    ")))));
-    return out.append("</body></html>\n").toString();
+  }
+
+  private void listing(String file, String content) {
+    out.append(
+        "<section><h2>%s</h2><pre>%s</pre></section>\n"
+            .formatted(file, text(content.replace("\r", "").replace("\t", "    "))));
   }
 
   private String quiz() {
@@ -138,9 +170,12 @@ public final class EvidencePage {
 
   private void picture(
       String part, String title, String explanation, @Nullable Moment begin, @Nullable Moment end) {
-    if (begin == null || end == null) {
+    if (begin == null
+        || end == null
+        || !(inspection.run() instanceof Inspection.Run.Accepted run)) {
       return;
     }
+    Layout layout = run.layout();
     long from = begin.nanos() - BEFORE_NANOS;
     long to = end.nanos() + Math.max((end.nanos() - from) / 4, BEFORE_NANOS);
     out.append("<section><h2>").append(part).append(". ").append(text(title)).append("</h2>\n");

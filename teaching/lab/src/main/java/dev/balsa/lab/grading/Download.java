@@ -87,7 +87,9 @@ final class Download {
                   new Upload(
                       path, modified, new Upload.Unusable("not a regular file; not opened")));
             } else if (file.endsWith(Student.FILE)
-                && Files.exists(file.resolveSibling(ArchiveFiles.FIRST_TRANSCRIPT))) {
+                && ArchiveFiles.MARKERS.stream()
+                    .map(file::resolveSibling)
+                    .anyMatch(Files::exists)) {
               Path directory = file.resolveSibling("");
               uploads.add(
                   new Upload(path(root, directory), modified, new Upload.Directory(directory)));

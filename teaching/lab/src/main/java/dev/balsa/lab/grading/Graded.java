@@ -12,10 +12,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param startIds identify the run; empty if it was rejected
  * @param packedMillis when the student created the archive, or 0 if unknown
- * @param report a temporary file with the regenerated report, or null if the run is incomplete
+ * @param files a temporary directory with the regenerated report, the code and the answers; null if
+ *     the upload names no student
  */
 record Graded(
-    Upload upload, Result result, List<Long> startIds, long packedMillis, @Nullable Path report) {
+    Upload upload, Result result, List<Long> startIds, long packedMillis, @Nullable Path files) {
   /** Closer modification times show when a download was unpacked, not when files were uploaded. */
   private static final long SAME_TIME_MILLIS = 60_000;
 

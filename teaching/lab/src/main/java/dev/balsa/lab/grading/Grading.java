@@ -2,6 +2,7 @@ package dev.balsa.lab.grading;
 
 import dev.balsa.faults.FileTrees;
 import dev.balsa.lab.code.Checker;
+import dev.balsa.lab.evidence.EvidencePage;
 import dev.balsa.lab.submission.ArchiveFiles;
 import dev.balsa.lab.submission.ChallengeReplay;
 import dev.balsa.lab.submission.Course;
@@ -45,7 +46,8 @@ public record Grading(
    * Grades all uploads in a download, one per processor at a time.
    *
    * @param download a directory or a ZIP file
-   * @param reports the directory for the regenerated reports; created if there is a report
+   * @param reports the directory for the regenerated reports and each student's code and answers;
+   *     created if there is a report
    * @return one row per student; empty if there are no uploads
    * @throws IOException if the download does not exist or a report cannot be written
    */
@@ -146,16 +148,24 @@ public record Grading(
       if (needsQuiz && result.passed() && result.quiz() == null) {
         result = result.withFault(ArchiveFiles.QUIZ + " is missing or invalid");
       }
-      // A student number has no dot, so the names cannot collide.
-      String number = result.student().srn();
+      // A student number has no @, so the names cannot collide, even if case is ignored.
+      String number = result.student().srnInFileNames();
       int use = uses.merge(number.toUpperCase(Locale.ROOT), 1, Integer::sum);
-      Path target = reports.resolve(number + (use == 1 ? "" : "." + use) + ".report.html");
-      Path report = graded.report();
-      if (report != null) {
-        Files.createDirectories(reports);
-        Files.write(target, Files.readAllBytes(report));
-      } else if (!number.isEmpty()) {
-        Files.deleteIfExists(target);
+      String prefix = ArchiveFiles.unreserved(number + (use == 1 ? "" : "@" + use) + ".");
+      Path files = graded.files();
+      for (String name : List.of(ArchiveFiles.REPORT, ArchiveFiles.CODE, ArchiveFiles.ANSWERS)) {
+        Path target = reports.resolve(prefix + name);
+        if (files != null && Files.exists(files.resolve(name))) {
+          Files.createDirectories(reports);
+          Files.write(target, Files.readAllBytes(files.resolve(name)));
+        } else if (!number.isEmpty()) {
+          Files.deleteIfExists(target);
+        }
+      }
+      Path report = reports.resolve(prefix + ArchiveFiles.REPORT);
+      if (result.fault().startsWith(Roster.SAME_RUN)) {
+        Files.writeString(
+            report, EvidencePage.withoutRun(Files.readString(report), result.fault()));
       }
       Upload upload = graded.upload();
       rows.add(
@@ -163,7 +173,7 @@ public record Grading(
               result,
               upload.uploader().name(),
               upload.path(),
-              report == null ? "" : target.toString()));
+              files == null ? "" : report.toString()));
     }
     return rows;
   }

@@ -14,6 +14,9 @@ import java.util.TreeSet;
 
 /** Assigns graded uploads to students and selects each student's newest one. */
 final class Roster {
+  /** Begins the fault of a run that another student also submitted. */
+  static final String SAME_RUN = "the same run was submitted by ";
+
   /*
    * The student number in an archive is only a claim. Uploads are therefore grouped by number and
    * account together, so that no upload can replace one from another account.
@@ -98,7 +101,8 @@ final class Roster {
       if (!graded.isReadable() && !result.student().equals(Student.NONE)) {
         result = result.withNote("student identified by the file name");
       }
-    } else if (ZipListing.isZip(fileName) && !fileName.contains(result.student().srn())) {
+    } else if (ZipListing.isZip(fileName)
+        && !fileName.contains(result.student().srnInFileNames())) {
       result = result.withNote("the file name " + fileName + " lacks the student's number");
     }
     if (uploads.size() > 1) {
@@ -110,7 +114,7 @@ final class Roster {
     }
     result = withConflicts(newest, result);
     return new Graded(
-        newest.upload(), result, newest.startIds(), newest.packedMillis(), newest.report());
+        newest.upload(), result, newest.startIds(), newest.packedMillis(), newest.files());
   }
 
   private Result withConflicts(Graded graded, Result result) {
@@ -124,7 +128,7 @@ final class Roster {
         .flatMap(startId -> numbersByStartId.getOrDefault(startId, Set.of()).stream())
         .filter(other -> !other.equals(number))
         .findFirst()
-        .map(other -> noted.withFault("the same run was submitted by " + other))
+        .map(other -> noted.withFault(SAME_RUN + other))
         .orElse(noted);
   }
 }

@@ -11,6 +11,7 @@ import dev.balsa.lab.submission.Student;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -131,9 +132,9 @@ record UploadCheck(Course course, ChallengeReplay replay, @Nullable Checker chec
                           + ", the newest of "
                           + archives.size()
                           + " nested archives");
-      return new Graded(upload, result, inner.startIds(), inner.packedMillis(), inner.report());
+      return new Graded(upload, result, inner.startIds(), inner.packedMillis(), inner.files());
     }
-    // Without a run, a lone student.json still names the student.
+    // A lone student.json still names the student.
     List<ZipEntry> students = new ArrayList<>(listing.students());
     listing.others().stream()
         .filter(
@@ -151,18 +152,26 @@ record UploadCheck(Course course, ChallengeReplay replay, @Nullable Checker chec
   private Graded graded(Upload upload, Inspection inspection, long packedMillis)
       throws IOException {
     Result result = withCode(Result.of(inspection, replay), inspection.code());
-    if (!(inspection.run() instanceof Inspection.Run.Accepted run)) {
+    if (inspection.student().equals(Student.NONE)) {
       return new Graded(upload, result, List.of(), packedMillis, null);
     }
-    Path report = null;
-    if (inspection.passed()) {
-      List<String> machine = new ArrayList<>(inspection.machine());
-      machine.addFirst(machine.isEmpty() ? "Not submitted." : MACHINE_UNVERIFIED);
-      String title = course.directory(inspection.student().srn());
-      report = Files.createTempFile(scratch, "report", ".html");
-      Files.writeString(report, EvidencePage.html(inspection, title, run.layout(), machine));
+    List<String> machine = new ArrayList<>(inspection.machine());
+    machine.addFirst(machine.isEmpty() ? "Not submitted." : MACHINE_UNVERIFIED);
+    String report = EvidencePage.html(inspection, course.directory(inspection.student()), machine);
+    Path files = Files.createTempDirectory(scratch, "files");
+    write(files.resolve(ArchiveFiles.REPORT), report);
+    write(files.resolve(ArchiveFiles.CODE), inspection.code());
+    write(files.resolve(ArchiveFiles.ANSWERS), inspection.writtenWork().get(ArchiveFiles.ANSWERS));
+    List<Long> startIds =
+        inspection.run() instanceof Inspection.Run.Accepted run ? run.startIds() : List.of();
+    return new Graded(upload, result, startIds, packedMillis, files);
+  }
+
+  private static void write(Path file, @Nullable String text) throws IOException {
+    if (text != null) {
+      // Unlike writeString, this accepts the unpaired surrogates that a transcript can contain.
+      Files.write(file, text.getBytes(StandardCharsets.UTF_8));
     }
-    return new Graded(upload, result, run.startIds(), packedMillis, report);
   }
 
   private Result withCode(Result result, @Nullable String code) throws IOException {

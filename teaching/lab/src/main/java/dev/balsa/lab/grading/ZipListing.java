@@ -14,7 +14,7 @@ import java.util.zip.ZipFile;
 /**
  * The entries of a ZIP file by kind, without the metadata that macOS adds.
  *
- * @param students the {@code student.json} of each directory that has a run, outermost first
+ * @param students the {@code student.json} of each directory that is a submission, outermost first
  * @param archives the nested ZIP files
  * @param others all other files
  */
@@ -26,7 +26,7 @@ record ZipListing(List<ZipEntry> students, List<ZipEntry> archives, List<ZipEntr
     files.forEach((path, entry) -> {
       String directory = directory(entry);
       if (path.equals(directory + Student.FILE)
-          && files.containsKey(directory + ArchiveFiles.FIRST_TRANSCRIPT)
+          && ArchiveFiles.MARKERS.stream().anyMatch(name -> files.containsKey(directory + name))
           && !isMetadata(path)) {
         listing.students.add(entry);
       } else if (!path.endsWith("/") && !isMetadata(path)) {

@@ -44,8 +44,17 @@ public final class ArchiveFiles {
   /** The student's implementation of Raft. */
   public static final String CODE = "MyRaft.java";
 
+  /** The answers to the questions of the lab sheet. */
+  public static final String ANSWERS = "answers.txt";
+
+  /** The illustrated report. */
+  public static final String REPORT = "report.html";
+
+  /** A directory is a submission if it has a student file and one of these. */
+  public static final List<String> MARKERS = List.of(FIRST_TRANSCRIPT, MACHINE, CODE);
+
   /** The files that the lab sheet has a student write, which only the instructor assesses. */
-  public static final List<String> WRITTEN_WORK = List.of("answers.txt", "Node.java");
+  public static final List<String> WRITTEN_WORK = List.of(ANSWERS, "Node.java");
 
   /** The recording for the page. */
   static final String RECORDING = "run.ndjson";
@@ -63,6 +72,13 @@ public final class ArchiveFiles {
   /** Returns whether a file with this name is part of a submission. */
   static boolean belongs(String name) {
     return NAME.matcher(name).matches() || WRITTEN_WORK.contains(name);
+  }
+
+  /** Returns a file name, with an underscore in front if Windows reserves it for a device. */
+  public static String unreserved(String name) {
+    return name.matches("(?i)(?:CON|PRN|AUX|NUL|(?:COM|LPT)[\\d¹²³])(?:\\..*)?")
+        ? "_" + name
+        : name;
   }
 
   /** Opens a ZIP file whose entry names may be in a legacy encoding, as Windows writes them. */

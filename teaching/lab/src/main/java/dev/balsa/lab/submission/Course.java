@@ -27,6 +27,10 @@ public final class Course {
   static final int FILE_BYTES_MAX = 16 << 10;
 
   private static final int FILE_NAME_LENGTH_MAX = 255;
+
+  /** Keeps an archive's name within 255 bytes of UTF-8. */
+  private static final int ARCHIVE_NAME_CODE_POINTS_MAX = 30;
+
   private static final String WORD = "[A-Za-z][A-Za-z0-9_.-]{0,39}";
   private static final String WORD_RULE = "up to 40 letters, digits, _ . and -, first a letter";
   private static final String LABEL = "\\p{L}[\\p{L}\\p{M}\\p{N} .-]{0,29}";
@@ -184,16 +188,23 @@ public final class Course {
   }
 
   /** Returns the name of a student's working directory. */
-  public String directory(String studentNumber) {
-    return get(Key.DIRECTORY).replace("{id}", studentNumber);
+  public String directory(Student student) {
+    return ArchiveFiles.unreserved(get(Key.DIRECTORY).replace("{id}", student.srnInFileNames()));
   }
 
   /** Returns the name of a student's archive, without {@code .zip}. */
   public String archive(Student student) {
-    return get(Key.ARCHIVE)
-        .replace("{section}", student.section())
-        .replace("{id}", student.srn())
-        .replace("{name}", student.name().replace(' ', '-'));
+    String name =
+        student
+            .name()
+            .replaceAll("[\\p{Zs}\\p{Pd}]+", "-")
+            .replaceAll("[^\\p{L}\\p{M}\\p{N}-]", "")
+            .replaceFirst("^(.{" + ARCHIVE_NAME_CODE_POINTS_MAX + "}).+", "$1");
+    return ArchiveFiles.unreserved(
+        get(Key.ARCHIVE)
+            .replace("{section}", student.section())
+            .replace("{id}", student.srnInFileNames())
+            .replace("{name}", name));
   }
 
   /**
@@ -206,17 +217,17 @@ public final class Course {
         pattern
             .replace(".", "\\.")
             .replace("{section}", "(?<section>[A-Za-z0-9-]+)")
-            .replace("{id}", "(?<id>[A-Za-z0-9-]+?)")
+            .replace("{id}", "(?<id>[A-Za-z0-9+.-]+?)")
             .replace("{name}", "(?<name>[^_]+?)");
     Matcher match =
-        Pattern.compile("(?:^|_)" + fields + "(?:-\\d{1,2}| ?\\(\\d+\\))?\\.\\w+$")
+        Pattern.compile("(?:^|_)" + fields + "(?:-\\d{1,2}| ?\\(\\d+\\))?(?:\\.tar)?\\.\\w+$")
             .matcher(fileName);
     if (fileName.length() > FILE_NAME_LENGTH_MAX || !match.find()) {
       return Student.NONE;
     }
     try {
       return new Student(
-          match.group("id"),
+          match.group("id").replace('+', '/'),
           pattern.contains("{name}") ? match.group("name").replace('-', ' ') : "",
           pattern.contains("{section}") ? match.group("section") : "");
     } catch (IllegalArgumentException invalid) {

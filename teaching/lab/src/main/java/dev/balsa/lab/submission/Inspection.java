@@ -276,11 +276,6 @@ public record Inspection(
     return run instanceof Run.Accepted accepted ? accepted.moments() : List.of();
   }
 
-  /** Returns the moments that show the steps, or null if the run was rejected. */
-  public @Nullable Scenes scenes() {
-    return run instanceof Run.Accepted accepted ? accepted.scenes() : null;
-  }
-
   /** Returns whether the run was accepted and contains every step. */
   public boolean passed() {
     return fault().isEmpty();

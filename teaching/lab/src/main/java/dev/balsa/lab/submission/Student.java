@@ -13,30 +13,35 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * A student's identity.
  *
- * @param srn the student number: up to 40 letters, digits, _ and -; empty if there is no student
- * @param name up to 60 letters, digits, spaces, periods, apostrophes and hyphens; may be empty
+ * @param srn the student number: up to 40 ASCII letters and digits, with / . _ and - between them;
+ *     empty if there is no student. Numbers that differ only in case are the same student's.
+ * @param name up to 60 letters, digits, spaces and punctuation marks of any script; may be empty
  * @param section up to 20 letters, digits and hyphens; may be empty
  */
 public record Student(String srn, String name, String section) {
   /** The file in the working directory that identifies the student. */
   public static final String FILE = "student.json";
 
-  private static final Pattern SRN = Pattern.compile("[A-Za-z0-9_-]{0,40}");
+  private static final Pattern SRN = Pattern.compile("(?:(?![_./-])[\\w./-]{1,40}(?<![_./-]))?");
+
+  /** Persian and Indic names need the zero-width joiners. Accents often stand for apostrophes. */
   private static final Pattern NAME =
-      Pattern.compile("(?:[\\p{L}\\p{M}\\p{N}][\\p{L}\\p{M}\\p{N} .'-]{0,59})?");
+      Pattern.compile(
+          "(?:[\\p{L}\\p{M}\\p{N}'‘’][\\p{L}\\p{M}\\p{N}\\p{P}\\p{Zs}`´\\u200C\\u200D]{0,59})?");
+
   private static final Pattern SECTION = Pattern.compile("[A-Za-z0-9-]{0,20}");
 
   /** The placeholder for a lab without a student. */
   public static final Student NONE = new Student("", "", "");
 
   /**
-   * Validates the components, which are used in file names.
+   * Validates the components.
    *
    * @throws IllegalArgumentException if a component is invalid
    */
   public Student {
-    require(SRN, srn, "A student number has up to 40 letters, digits, _ and -.");
-    require(NAME, name, "A name has up to 60 letters, digits, spaces, . ' and -.");
+    require(SRN, srn, "A student number has up to 40 of A-Z, a-z, 0-9 and, inside, / . _ -");
+    require(NAME, name, "A name starts with a letter, and has up to 60 characters, no symbols.");
     require(SECTION, section, "A section has up to 20 letters, digits and -.");
   }
 
@@ -78,6 +83,14 @@ public record Student(String srn, String name, String section) {
       return fields.get(name).asString();
     }
     throw new IllegalArgumentException("the string \"" + name + "\" is missing");
+  }
+
+  /**
+   * Returns the number as it appears in file names: with a plus sign, which no number has, for each
+   * slash.
+   */
+  public String srnInFileNames() {
+    return srn.replace('/', '+');
   }
 
   String json() {

@@ -2,7 +2,6 @@ package dev.balsa.lab.evidence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.submission.Inspection;
 import dev.balsa.lab.submission.LabFixtures;
 import java.nio.file.Files;
@@ -22,9 +21,7 @@ class EvidencePageTest {
   void makeIt() throws Exception {
     Path done = LabFixtures.directory(directory, LabFixtures.ASHA, 0);
     Files.writeString(done.resolve("answers.txt"), "1. <script>\r\n");
-    page =
-        EvidencePage.html(
-            Inspection.ofDirectory(done), NAME, new Layout(done, 3, 8000), List.of("Java 25"));
+    page = EvidencePage.html(Inspection.ofDirectory(done), NAME, List.of("Java 25"));
   }
 
   @Test

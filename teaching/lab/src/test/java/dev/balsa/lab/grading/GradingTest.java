@@ -223,6 +223,38 @@ class GradingTest {
     assertThat(rows().stream().map(row -> row.result().fault()))
         .containsExactly(
             "the same run was submitted by S3", "the same run was submitted by PES1UG20CS001");
+    assertThat(directory.resolve("reports/S3.report.html"))
+        .content(UTF_8)
+        .contains("Not passed: the same run was submitted by PES1UG20CS001")
+        .doesNotContain("✓", "<svg");
+  }
+
+  @Test
+  void rejectedRunIsReportedWithoutItsEvidence() throws Exception {
+    String transcript = new String(ravi.get("node3_TRANSCRIPT.ndjson"), UTF_8);
+    String foreign = transcript.replace("\"S2\"", "\"<b>\\ud800\"");
+    download.put("a.zip", zip(with(ravi, "node3_TRANSCRIPT.ndjson", foreign)));
+    assertThat(Path.of(rows().getFirst().report()))
+        .content(UTF_8)
+        .contains("Not passed: node3_TRANSCRIPT.ndjson", "&lt;b&gt;?")
+        .doesNotContain("✓", "<svg");
+  }
+
+  @Test
+  void writesOnlyCurrentCodeAndAnswersBesideTheReport() throws Exception {
+    Map<String, byte[]> files = new TreeMap<>(Map.of(Student.FILE, ravi.get(Student.FILE)));
+    for (String name : List.of("MyRaft.java", "answers.txt", "Node.java", "run.sh")) {
+      files.put(name, name.getBytes(UTF_8));
+    }
+    download.putAll(under("Ravi_2_assignsubmission_file_/unpacked/", files));
+    assertThat(summary(rows())).containsExactly("S2 FAIL null");
+    Path reports = directory.resolve("reports");
+    assertThat(reports.toFile().list())
+        .containsExactlyInAnyOrder("S2.report.html", "S2.MyRaft.java", "S2.answers.txt");
+    assertThat(reports.resolve("S2.answers.txt")).hasContent("answers.txt");
+
+    grade(Files.write(directory.resolve("later.zip"), zip(ravi)));
+    assertThat(reports.toFile().list()).containsExactly("S2.report.html");
   }
 
   @Test

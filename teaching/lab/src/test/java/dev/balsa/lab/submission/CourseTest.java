@@ -22,8 +22,8 @@ class CourseTest {
   void missingKeysHaveDefaultValues() throws IOException {
     Course course = read("\uFEFF# Fall\r\n\r\n directory = raft.{id} \r\n");
 
-    assertThat(course.directory("S1")).isEqualTo("raft.S1");
-    assertThat(Course.DEFAULT.directory("S1")).isEqualTo("CC_E4_S1");
+    assertThat(course.directory(new Student("S1", "", ""))).isEqualTo("raft.S1");
+    assertThat(Course.DEFAULT.directory(new Student("S1", "", ""))).isEqualTo("CC_E4_S1");
     assertThat(course.archive(LabFixtures.ASHA)).isEqualTo("B_PES1UG20CS001_Asha-Rao_E4");
     assertThat(course.assignment(LabFixtures.ASHA).first()).isEqualTo("somerandomhack-mfbuy");
   }

@@ -4,7 +4,6 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.lab.evidence.EvidencePage;
-import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.transcript.Assignment;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -152,6 +151,14 @@ class ExerciseTest {
   }
 
   @Test
+  void reportOfAnUnfinishedRunBeginsWithWhatIsMissing() throws Exception {
+    step2a();
+    assertThat(EvidencePage.html(inspect(), "", List.of()))
+        .containsSubsequence("No MyRaft.java", "Not passed: 2b", "Not passed: 2c", "<h2>2a.")
+        .doesNotContain("Not passed: 2a", "<h2>2b.", "<h2>2c.");
+  }
+
+  @Test
   void labCanContinueAWeekLater() throws Exception {
     step2a();
     long old = run.stopLeader(false);
@@ -159,7 +166,7 @@ class ExerciseTest {
     run.startAll().elect();
     Inspection inspection = inspect();
     assertThat(inspection.fault()).isEmpty();
-    String report = EvidencePage.html(inspection, "", new Layout(directory, 3, 8000), List.of());
+    String report = EvidencePage.html(inspection, "", List.of());
     assertThat(report.lines().filter(line -> line.contains("\"tick\""))).hasSizeBetween(3, 39);
   }
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 public final class LinkReplay implements BiFunction<String, String, List<String>> {
   private static final Pattern LINK =
       Pattern.compile(
-          "[^#]*#break-raft/([a-z-]{1,40})\\?student=([\\w-]{0,40})&start=(\\d{1,7})"
+          "[^#]*#break-raft/([a-z-]{1,40})\\?student=([\\w./-]{0,40})&start=(\\d{1,7})"
               + "&core=([0-9a-f]{8})&moves=(.*)");
 
   /**

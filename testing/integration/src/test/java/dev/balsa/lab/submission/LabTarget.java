@@ -75,9 +75,7 @@ final class LabTarget implements FuzzTarget {
     files.computeIfPresent(
         names.get((input[0] & 0xff) % names.size()), (_, text) -> changed(text, input));
     Inspection inspection = Inspection.of(new InMemory(files), Course.DEFAULT);
-    if (inspection.passed() && inspection.run() instanceof Inspection.Run.Accepted run) {
-      var _ = EvidencePage.html(inspection, "", run.layout(), inspection.machine());
-    }
+    var _ = EvidencePage.html(inspection, "", inspection.machine());
     return inspection.passed();
   }
 
