@@ -137,7 +137,7 @@
     <version.spring-framework-6>6.2.19</version.spring-framework-6>
     <version.spring-integration-6>6.5.10</version.spring-integration-6>
     <version.spring-integration-7>7.2.0</version.spring-integration-7>
-    <version.teavm>0.15.0</version.teavm>
+    <version.teavm>0.16.0</version.teavm>
   </properties>
 
   <dependencyManagement>

@@ -57,4 +57,7 @@ if summary=$("$(dirname -- "$0")/test-summary.sh" -newer "$work/started"); then
   printf '\n%s\n' "$summary"
   echo 'Test tiers: quick (the default), -Plint, -Psystem, -Pbrowser, -Pfaults and bin/campaign. See CONTRIBUTING.md.'
 fi
+if [ "$status" != 0 ] && "$(dirname -- "$0")/../launcher/find-jdk.sh" --replace-untested 25 >/dev/null; then
+  echo 'Run the command again. It will use the new JDK.' >&2
+fi
 exit "$status"

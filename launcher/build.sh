@@ -23,6 +23,7 @@ case ${1:-} in
   server) name="the server's cache" directory=$output/server ;;
   *) echo 'Usage: launcher/build.sh program|page|bench|server [--check]' >&2 && exit 2 ;;
 esac
+product=$1
 log=$directory/build.log
 
 # Compares contents rather than modification times, so that a copy of a built checkout needs no build.
@@ -98,7 +99,7 @@ follow_maven() {
 # maven MODULE FILES: builds a module from scratch and moves its products into place, so running processes keep the old files.
 maven() {
   module=$1
-  products=$2
+  files=$2
   set -- -B -Dlauncher -pl "$module" -am package
   # Maven ignores the two variables that apply to the wrapper's own download.
   if [ "${MVNW_REPOURL:-}" ]; then set -- "-Dmaven.repo.central=$MVNW_REPOURL" "$@"; fi
@@ -115,24 +116,24 @@ maven() {
   if [ "$(tail -n 1 "$log")" != 'Maven succeeded.' ]; then
     boilerplate=' FAILURE|ERROR. -> |Help .. http|-[eX] switch|For more information|After correcting'
     message "$({ grep '^\[ERROR\] [^ ]' "$log" || tail -n 5 "$log"; } | grep -Ev "$boilerplate" | head -n 10 | cut -c 1-500)"
+    is_offline=
     if grep -q -e 'Could not transfer' -e 'Failed to fetch' "$log"; then
+      is_offline=yes
       message 'The first build downloads Maven and libraries. Behind a proxy, set https_proxy; for a mirror, set MVNW_REPOURL.'
     fi
-    fail "Maven failed. Its output is in $log"
+    message "Cannot build $name: Maven failed. Its output is in $log"
+    # The JDK is not to blame for a failed download.
+    if [ "$is_offline" ] || ! "$root/launcher/find-jdk.sh" --replace-untested 25 >/dev/null; then exit 1; fi
+    exec "$0" "$product" 9>&-
   fi
-  for product in $products; do mv -f "$output/maven/balsa-${module##*/}/$product" "$directory"; done
+  for file in $files; do mv -f "$output/maven/balsa-${module##*/}/$file" "$directory"; done
   rm -rf "$output/maven"
 }
 
-# Records an AOT cache from a training run with the given JVM arguments. Balsa only starts more slowly without one, so a
-# failure is not an error.
+# record_cache JVM_OPTION
 record_cache() {
-  progress 'recording the startup cache'
   rm -f "$directory/balsa.aot"
-  if "$java_home/bin/java" -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=deny \
-    "-XX:AOTCacheOutput=$directory/balsa.aot.part" "$@" </dev/null >"$directory/cache.log" 2>&1; then
-    mv -f "$directory/balsa.aot.part" "$directory/balsa.aot" 2>/dev/null || :
-  fi
+  "$root/launcher/record-cache.sh" "$java_home/bin/java" "$output/balsa.jar" "$directory" "$1" 9>&-
 }
 
 exit_if_current
@@ -153,11 +154,11 @@ rm -f "$directory/built-from"
 case $1 in
   program)
     maven cli balsa.jar
-    record_cache -XX:+UseSerialGC -cp "$output/balsa.jar" dev.balsa.cli.TrainingRun
+    record_cache -XX:+UseSerialGC
     ;;
   page) maven teaching/page 'index.html challenges.jar' ;;
   bench) maven bench bench.jar ;;
-  server) record_cache "@$root/launcher/server.options" -cp "$output/balsa.jar" dev.balsa.cli.TrainingRun ;;
+  server) record_cache "@$root/launcher/server.options" ;;
 esac
 echo "$checksum" >"$directory/built-from"
 message "Built $name in $(($(date +%s) - started)) s."

@@ -3,6 +3,9 @@
 # fails, explains why on standard error and exits with 2.
 #
 #   find-jdk.sh [minimum feature release, default 25]
+#   find-jdk.sh --is-untested HOME            exits with 0 if that JDK is newer than the last tested one, otherwise with 1
+#   find-jdk.sh --replace-untested MINIMUM    after a failed build: exits with 1 if the JDK that is found has been tested;
+#                                             otherwise says so, and offers to download one that has
 #
 # BALSA_JAVA_HOME overrides the search. Otherwise the oldest release that is new enough wins, because it is the best
 # tested. Every launch runs this script, so it reads each JDK's "release" file instead of starting a JVM.
@@ -10,6 +13,9 @@
 
 set +f # the search uses patterns, even if the caller exported noglob
 case ${1:-} in -h | --help) exec sed -n '1d;/^#/!q;s/^# \{0,1\}//p' "$0" ;; esac
+tested=27 # the newest feature release on which the tests have passed; see also docs/faq.md#which-java
+mode=
+case ${1:-} in --is-untested | --replace-untested) mode=$1 && shift ;; esac
 wanted=${1:-25}
 best=
 best_release=
@@ -41,9 +47,23 @@ consider() {
 
 exit_if_found() {
   [ -n "$best" ] || return 0
+  [ -z "$mode" ] || exit 1
   printf '%s\n' "$best"
   exit 0
 }
+
+is_untested() { [ -n "$1" ] && [ "$1" -gt $tested ]; }
+
+# report_untested RELEASE
+report_untested() {
+  printf 'The cause may be JDK %s: the newest on which Balsa has been tested is JDK %s.\n' "$1" $tested >&2
+}
+
+if [ "$mode" = --is-untested ]; then
+  read_release "$1"
+  is_untested "$release"
+  exit
+fi
 
 # Checked even if a JDK exists, so that a script with a typo fails on its author's machine too.
 case ${BALSA_JDK_DOWNLOAD:-} in
@@ -57,8 +77,12 @@ esac
 if [ -n "${BALSA_JAVA_HOME:-}" ]; then
   read_release "$BALSA_JAVA_HOME"
   if [ -n "$release" ] && [ "$release" -ge "$wanted" ]; then
-    printf '%s\n' "$BALSA_JAVA_HOME"
-    exit 0
+    if [ "$mode" ] && is_untested "$release"; then
+      report_untested "$release"
+      echo "Set BALSA_JAVA_HOME to a JDK $wanted, or unset it to let Balsa find or download one. More: docs/faq.md#which-java" >&2
+    fi
+    best=$BALSA_JAVA_HOME
+    exit_if_found
   fi
   printf 'Balsa needs JDK %s or newer, but BALSA_JAVA_HOME (%s) holds %s. More: docs/faq.md#which-java\n' \
     "$wanted" "$BALSA_JAVA_HOME" "${release:+JDK }${release:-no JDK}" >&2
@@ -89,7 +113,7 @@ for home in \
   /usr/local/opt/openjdk*/libexec/openjdk.jdk/Contents/Home; do
   [ -e "$home/release" ] && consider "$home"
 done
-exit_if_found
+is_untested "$best_release" || exit_if_found
 
 # Downloads are kept per platform, because different machines can share a home directory.
 system=$(uname -s)
@@ -117,12 +141,12 @@ for each in "$cache" "$default_cache"; do
     consider "$home/Contents/Home"
   done
 done
-exit_if_found
-
-if [ -n "$newest" ]; then
-  found="the newest found is JDK $newest"
+if [ "$mode" ] && is_untested "$best_release"; then
+  report_untested "$best_release"
 else
+  exit_if_found
   found="none was found"
+  if [ -n "$newest" ]; then found="the newest found is JDK $newest"; fi
+  printf 'Balsa needs JDK %s or newer, but %s.\n' "$wanted" "$found" >&2
 fi
-printf 'Balsa needs JDK %s or newer, but %s.\n' "$wanted" "$found" >&2
 exec "$(dirname -- "$0")/install-jdk.sh" "$wanted" "$platform" "${cache:+$cache/balsa/jdks/$platform}"

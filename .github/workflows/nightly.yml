@@ -34,6 +34,30 @@ jobs:
           path: '**/target/surefire-reports/'
           retention-days: 30
 
+  # When this passes on a new release, raise "tested" in launcher/find-jdk.sh.
+  latest-jdk:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Find the latest release
+        id: latest
+        run: |
+          curl --fail --silent --show-error --output releases.json https://api.adoptium.net/v3/info/available_releases
+          echo "release=$(jq .most_recent_feature_release releases.json)" >>"$GITHUB_OUTPUT"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ steps.latest.outputs.release }}
+          cache: maven
+      - name: Use it although the runner also has older JDKs
+        run: echo "BALSA_JAVA_HOME=$JAVA_HOME" >>"$GITHUB_ENV"
+      - run: ./mvnw verify
+      - run: ./balsa page --write target/lesson.html
+      - run: .ci/run lab
+
   campaign:
     runs-on: ubuntu-24.04
     timeout-minutes: 300

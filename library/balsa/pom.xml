@@ -68,6 +68,16 @@
   </build>
 
   <profiles>
+    <!-- GoldenBytesTest decodes a bean that has a final field. -->
+    <profile>
+      <id>final-fields</id>
+      <activation>
+        <jdk>[26,)</jdk>
+      </activation>
+      <properties>
+        <surefire.jvm.args>--enable-final-field-mutation=ALL-UNNAMED</surefire.jvm.args>
+      </properties>
+    </profile>
     <profile>
       <id>other-versions</id>
       <build>

@@ -229,7 +229,7 @@ final class DoctorCommand implements Callable<Integer> {
 
   private Check space() {
     try {
-      long free = Files.getFileStore(existing()).getUsableSpace();
+      long free = existing().toFile().getUsableSpace();
       return new Check(
           "space", free < FREE_BYTES_MIN ? Result.NOTE : Result.OK, free / (1 << 20) + " MiB free");
     } catch (IOException failed) {

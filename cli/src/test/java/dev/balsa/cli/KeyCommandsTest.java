@@ -105,7 +105,7 @@ class KeyCommandsTest {
         .satisfiesExactly(
             heading -> assertThat(heading).startsWith("ENDPOINT         MEMBER"),
             leader -> assertThat(leader).matches(fixture.endpoint() + "  1 +leader +1 +1 .*"),
-            other -> assertThat(other).matches(silent + "  - +Connection refused"),
+            other -> assertThat(other).matches(silent + "  - +\\p{L}.+"),
             gap -> assertThat(gap).isEmpty(),
             heading -> assertThat(heading).startsWith("ENDPOINT").endsWith("HEARD"),
             leader -> assertThat(leader).matches(fixture.endpoint() + " .* 0 ms ago"));

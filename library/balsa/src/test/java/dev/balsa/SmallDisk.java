@@ -49,7 +49,7 @@ final class SmallDisk implements AutoCloseable {
         file.write(ByteBuffer.allocate(PIECE_BYTES));
       }
     } catch (IOException full) {
-      if (!String.valueOf(full.getMessage()).contains("No space left")) {
+      if (ballast.toFile().getUsableSpace() >= PIECE_BYTES) {
         throw full;
       }
     }

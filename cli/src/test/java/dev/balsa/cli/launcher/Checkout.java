@@ -25,6 +25,7 @@ final class Checkout {
       for word; do
         printf '<%s>\\n' "$word"
         case $word in -XX:AOTCacheOutput=*) echo cache >"${word#*=}" ;; esac
+        case $word in -XX:AOTCache=*) [ "$(cat "${word#*=}")" != stale ] || exit 1 ;; esac
       done
       """;
   private static final String MAVEN =
@@ -55,7 +56,7 @@ final class Checkout {
   /** Adds the jar and moves the launcher's files to {@code bin}, as in the classroom ZIP. */
   void becomeReleaseWithoutRuntime() throws IOException {
     write(root.resolve("lib/balsa.jar"), "");
-    for (String script : List.of("find-jdk.sh", "find-utf8.sh")) {
+    for (String script : List.of("find-jdk.sh", "find-utf8.sh", "record-cache.sh")) {
       Files.move(root.resolve("launcher").resolve(script), root.resolve("bin").resolve(script));
     }
   }
@@ -80,6 +81,7 @@ final class Checkout {
             "bin/campaign",
             "launcher/find-jdk.sh",
             "launcher/find-utf8.sh",
+            "launcher/record-cache.sh",
             "launcher/build.sh",
             ".mvn/run-maven.sh",
             ".mvn/test-summary.sh")) {
@@ -105,6 +107,11 @@ final class Checkout {
     executable(write(root.resolve("mvnw"), MAVEN));
     write(root.resolve("cli/src/main/java/A.java"), "class A {}");
     return new Checkout(root, jdk);
+  }
+
+  /** Makes the JDK claim another version, such as {@code 99.0.1}. */
+  void setJdkVersion(String version) throws IOException {
+    write(jdk.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
   }
 
   /** Returns a checkout in another directory that uses the same JDK. */

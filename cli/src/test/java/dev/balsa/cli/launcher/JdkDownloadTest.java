@@ -86,6 +86,19 @@ final class JdkDownloadTest {
   }
 
   @Test
+  void downloadReplacesAnUntestedJdkOnlyAfterAFailedBuild() throws Exception {
+    Path untested = sandbox.home.resolve(".jdks/untested");
+    JdkSandbox.writeJdk(untested, "true");
+    Files.writeString(untested.resolve("release"), "JAVA_VERSION=\"100\"\n");
+    assertThat(sandbox.run(FIND, "").out().strip()).isEqualTo(untested.toString());
+
+    Result replaced = sandbox.run(FIND.replace("99", "--replace-untested 99"), "");
+    assertThat(replaced.err()).startsWith("The cause may be JDK 100: ");
+    assertInstalled(replaced);
+    assertInstalled(sandbox.run(FIND, ""));
+  }
+
+  @Test
   void rejectsAnUnsupportedPlatform() throws Exception {
     sandbox.simulate("FreeBSD", "amd64", "none");
     assertFailed(sandbox.find(), "for this platform (FreeBSD-amd64)", "BALSA_JAVA_HOME");

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks that the launcher is independent of its environment. The fake JDK only prints its
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @SystemTest
 class LauncherTest {
+  private static final String RECORDING = "Recording the startup cache";
   private static final String PROGRAM_BUILD = "-B -Dlauncher -pl cli -am package";
   private static final String BENCH_BUILD = "-B -Dlauncher -pl bench -am package";
   private static final String PAGE_BUILD = "-B -Dlauncher -pl teaching/page -am package";
@@ -49,7 +52,7 @@ class LauncherTest {
     assertThat(lines).contains("<get>", "<a key>");
     assertThat(lines.stream().takeWhile(line -> !line.startsWith("LC_ALL=")))
         .isNotEmpty()
-        .allMatch(line -> line.matches("Buil(ding|t) Balsa.*"));
+        .allMatch(line -> line.matches("Buil(ding|t) Balsa.*|" + RECORDING));
     assertThat(checkout.mavenCalls()).hasSize(1);
     String jar = checkout.root.toRealPath().resolve("target/launcher/balsa.jar").toString();
     assertThat(lines).contains("<-jar>", "<" + jar + ">");
@@ -93,11 +96,74 @@ class LauncherTest {
     assertThat(checkout.mavenCalls()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "doctor, true",
+    "lab, true",
+    "lab --dir my-lab --auto, true",
+    "lab --help, false",
+    "lab --page, false",
+    "lab ps, false",
+    "node --node 1, false",
+    "run Missing.java, false"
+  })
+  void zipRecordsItsCacheOnceAndNeverBesideNodes(String arguments, boolean records)
+      throws Exception {
+    checkout.becomeReleaseWithoutRuntime();
+    Path cache = checkout.root.toRealPath().resolve("lib/balsa.aot");
+    String[] command = ("./balsa " + arguments).split(" ");
+    List<String> first = checkout.run(checkout.root, command);
+    assertThat(first.contains(RECORDING)).isEqualTo(records);
+    assertThat(first.contains("<-XX:AOTCache=" + cache + ">")).isEqualTo(records);
+    assertThat(checkout.run(checkout.root, command)).doesNotContain(RECORDING);
+  }
+
+  @Test
+  void cacheOfAnotherJdkIsReplaced() throws Exception {
+    checkout.becomeReleaseWithoutRuntime();
+    Path cache = Checkout.write(checkout.root.resolve("lib/balsa.aot"), "stale");
+    assertThat(checkout.run(checkout.root, "./balsa", "doctor")).contains(RECORDING);
+    assertThat(cache).hasContent("cache");
+  }
+
+  @Test
+  void zipRunsWithoutACacheThatItCannotWrite() throws Exception {
+    checkout.becomeReleaseWithoutRuntime();
+    Files.createDirectory(checkout.root.resolve("lib/cache.log")); // root can write any file
+    assertThat(checkout.run(checkout.root, "./balsa", "doctor"))
+        .doesNotContain(RECORDING)
+        .noneMatch(line -> line.contains("cache.log"))
+        .endsWith("<doctor>");
+  }
+
+  @Test
+  void onlyAnUntestedJdkMayIgnoreOptionsAndIsBlamedForAFailedBuild() throws Exception {
+    String lenient = "<-XX:+IgnoreUnrecognizedVMOptions>";
+    assertThat(checkout.run(checkout.root, "./balsa", "etcd")).doesNotContain(lenient);
+    checkout.setJdkVersion("99.0.1");
+    assertThat(checkout.run(checkout.root, "./balsa", "etcd")).contains(lenient);
+
+    Checkout.write(checkout.root.resolve("before-maven.sh"), "exit 1");
+    String blame = "The cause may be JDK 99: ";
+    assertThat(checkout.run(checkout.root, "./balsa", "page"))
+        .anyMatch(line -> line.startsWith(blame))
+        .anyMatch(line -> line.startsWith("Set BALSA_JAVA_HOME to a JDK 25"))
+        .endsWith("exit code 1");
+    assertThat(checkout.run(checkout.root, ".mvn/run-maven.sh", "./mvnw", "verify"))
+        .anyMatch(line -> line.startsWith(blame))
+        .endsWith("exit code 1");
+  }
+
   @Test
   void releaseRestoresPermissionsThatWereLostInUnpacking() throws Exception {
     checkout.becomeReleaseWithoutRuntime();
     List<String> scripts =
-        List.of("balsa", "bin/find-jdk.sh", "bin/find-utf8.sh", "bin/install-jdk.sh");
+        List.of(
+            "balsa",
+            "bin/find-jdk.sh",
+            "bin/find-utf8.sh",
+            "bin/install-jdk.sh",
+            "bin/record-cache.sh");
     Checkout.write(checkout.root.resolve("bin/install-jdk.sh"), "");
     for (String script : scripts) {
       assertThat(checkout.root.resolve(script).toFile().setExecutable(false, false)).isTrue();

@@ -351,8 +351,8 @@ class HttpTest {
               Bytes.utf8("/machine/"));
       assertThatThrownBy(() -> ApiServers.start(served.address(), member, TestSettings.SERVER))
           .isInstanceOf(UncheckedIOException.class)
-          .hasMessageContaining("cannot listen for clients on")
-          .hasMessageContaining("Address already in use");
+          .hasMessageContaining("cannot listen for clients on " + served.address())
+          .hasRootCauseInstanceOf(IOException.class);
     }
   }
 
@@ -364,7 +364,7 @@ class HttpTest {
     try (TestServer served = new TestServer()) {
       served.server().listen(address, plain);
       assertThatThrownBy(() -> served.server().listen(address, plain))
-          .hasMessageContaining("Address already in use");
+          .hasMessageContaining("cannot listen for clients on " + address);
       try (SocketChannel client = SocketChannel.open(address)) {
         client.write(StandardCharsets.UTF_8.encode("GET /balsa/status HTTP/1.0\r\n\r\n"));
         assertThat(Channels.newInputStream(client))

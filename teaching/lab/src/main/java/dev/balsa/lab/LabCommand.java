@@ -59,8 +59,6 @@ import picocli.CommandLine.Option;
       TmuxCommand.class
     })
 public final class LabCommand implements Callable<Integer> {
-  private static final double PAUSE_AUTO = 1;
-  private static final double PAUSE_INTERACTIVE = 5;
   private static final int SIZE = 3;
   private static final int STEP_SECONDS_MAX = 2;
   private static final String TRANSCRIPT = "transcript.txt";
@@ -93,16 +91,17 @@ public final class LabCommand implements Callable<Integer> {
       if (!new ProcessRegistry(layout.directory()).alive().isEmpty()) {
         return showRunning(layout);
       }
-      return act(options.plan(PAUSE_INTERACTIVE), options.settings(null).size(), true, this::show);
+      return act(
+          options.plan(/* isAttended= */ true), options.settings(null).size(), true, this::show);
     }
     if (auto || !Terminal.present()) {
       return act(
-          options.plan(PAUSE_AUTO),
+          options.plan(/* isAttended= */ false),
           AutoRun.SIZE_MAX,
           true,
           (plan, report) -> new AutoRun(plan, report).run());
     }
-    return act(options.plan(PAUSE_INTERACTIVE), SIZE, false, GuidedRun::run);
+    return act(options.plan(/* isAttended= */ true), SIZE, false, GuidedRun::run);
   }
 
   /** Shows nodes that another process started, so the page cannot control them. */
@@ -127,7 +126,7 @@ public final class LabCommand implements Callable<Integer> {
     DirectorySettings settings = options.settings(null);
     Layout layout = plan.layout("", settings.size());
     Directory.clear(layout);
-    try (LabCluster labCluster = LabCluster.create(plan, layout, List.of());
+    try (LabCluster labCluster = LabCluster.create(plan, layout, List.of(), report);
         PageServer server = labCluster.serve(built)) {
       report.print("The page is at " + server.address() + " until you press Ctrl-C.");
       if (!noBrowser) {
@@ -157,13 +156,13 @@ public final class LabCommand implements Callable<Integer> {
     }
     DirectorySettings settings = watchOptions.settings(size);
     return attempt(
-        watchOptions.plan(PAUSE_INTERACTIVE),
+        watchOptions.plan(/* isAttended= */ true),
         settings.size(),
         false,
         (plan, report) -> {
           settings.write(plan.directory());
           try (LabCluster labCluster =
-              LabCluster.create(plan, plan.layout("", settings.size()), List.of())) {
+              LabCluster.create(plan, plan.layout("", settings.size()), List.of(), report)) {
             WatchScreen.run(labCluster);
           }
           return true;
@@ -188,7 +187,7 @@ public final class LabCommand implements Callable<Integer> {
           "--step is " + stepSeconds + "; it must be from 0 to " + STEP_SECONDS_MAX + " seconds");
     }
     return attempt(
-        rebuildOptions.plan(PAUSE_AUTO),
+        rebuildOptions.plan(/* isAttended= */ false),
         SIZE,
         true,
         (plan, report) -> LogRepairDemo.run(plan, report, stepSeconds));

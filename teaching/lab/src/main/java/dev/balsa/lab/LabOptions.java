@@ -10,6 +10,10 @@ import picocli.CommandLine.Option;
 
 /** The options that all lab commands share. */
 final class LabOptions {
+  private static final double ATTENDED_PAUSE_SECONDS = 5;
+  private static final double UNATTENDED_PAUSE_SECONDS = 1;
+  private static final long UNATTENDED_START_TIMEOUT_MILLIS = 600_000;
+
   @Option(
       names = "--dir",
       paramLabel = "DIR",
@@ -40,10 +44,11 @@ final class LabOptions {
   /**
    * Creates a run plan from these options.
    *
-   * @param pauseDefault the default pause in seconds
+   * @param isAttended whether someone watches the run, and can quit it if a node never starts
    * @throws IllegalArgumentException if an option is out of range
    */
-  RunPlan plan(double pauseDefault) {
+  RunPlan plan(boolean isAttended) {
+    double pauseDefault = isAttended ? ATTENDED_PAUSE_SECONDS : UNATTENDED_PAUSE_SECONDS;
     double pause = pauseSeconds == null ? pauseDefault : pauseSeconds;
     if (Double.isNaN(pause)) {
       throw new IllegalArgumentException("invalid --pause: must be a number");
@@ -54,6 +59,7 @@ final class LabOptions {
             chosenDirectory(),
             settings(null).basePort(),
             Math.round(pause * 1_000),
+            isAttended ? Long.MAX_VALUE : UNATTENDED_START_TIMEOUT_MILLIS,
             assignment.variable(),
             assignment.first(),
             assignment.second());

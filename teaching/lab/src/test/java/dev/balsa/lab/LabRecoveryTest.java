@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -43,14 +44,35 @@ class LabRecoveryTest {
       switch (words[0]) {
         case "node" -> NodeMain.main(words);
         case "lab" -> System.exit(new CommandLine(new LabCommand()).execute(rest));
+        case "slow" -> startSlowly(Path.of(rest[0]), Integer.parseInt(rest[1]));
         default -> System.exit(runWithStalledLeader(Path.of(rest[0]), Integer.parseInt(rest[1])));
       }
     }
 
-    private static int runWithStalledLeader(Path directory, int basePort) throws Exception {
-      RunPlan plan = new RunPlan(directory, basePort, 500, "V", "a", "b");
+    /** Keeps a node from starting until the lab has reported that it is waiting. */
+    private static void startSlowly(Path directory, int basePort) throws Exception {
+      RunPlan plan = new LabOptions().plan(/* isAttended= */ true);
       try (Report report = new Report(System.out, directory.resolve("transcript.txt"));
-          LabCluster cluster = LabCluster.create(plan, plan.layout("", 3), List.of())) {
+          LabCluster cluster =
+              LabCluster.create(plan, new Layout(directory, 1, basePort), List.of(), report)) {
+        ChildProcess process = cluster.cluster().start(1);
+        process.pause();
+        FutureTask<Object> started =
+            new FutureTask<>(() -> {
+              cluster.awaitResponse(1);
+              return cluster.slowStart();
+            });
+        Thread.ofPlatform().daemon().start(started);
+        Await.until("the start is reported as slow", () -> cluster.slowStart().isPresent());
+        process.resume();
+        System.out.println("started: " + started.get());
+      }
+    }
+
+    private static int runWithStalledLeader(Path directory, int basePort) throws Exception {
+      RunPlan plan = new RunPlan(directory, basePort, 500, Long.MAX_VALUE, "V", "a", "b");
+      try (Report report = new Report(System.out, directory.resolve("transcript.txt"));
+          LabCluster cluster = LabCluster.create(plan, plan.layout("", 3), List.of(), report)) {
         ThreeNodes three = new ThreeNodes(cluster, report);
         cluster.startAll();
         three.firstValue();
@@ -76,6 +98,14 @@ class LabRecoveryTest {
       String errors = Files.readString(layout.hidden("node" + node + ".err"));
       assertThat(errors.replaceAll(PAUSE_WARNING, "")).isEmpty();
     }
+  }
+
+  @Test
+  void slowStartIsReportedAndAwaited() throws Exception {
+    String port = Integer.toString(LabNodeTest.freeLayout(directory, 1).basePort());
+    assertThat(balsa("slow", directory.toString(), port))
+        .containsPattern("note Node 1 is still starting after \\d+ s.")
+        .contains("started: Optional.empty");
   }
 
   @Test

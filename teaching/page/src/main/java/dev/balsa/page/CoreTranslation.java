@@ -2,12 +2,14 @@ package dev.balsa.page;
 
 import java.io.File;
 import java.io.IOException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.teavm.backend.javascript.JSModuleType;
 import org.teavm.diagnostics.DefaultProblemTextConsumer;
 import org.teavm.diagnostics.Problem;
@@ -20,6 +22,22 @@ import org.teavm.vm.TeaVMOptimizationLevel;
 /** Translates the core, the playground and {@link BrowserWorld} to a JavaScript module. */
 final class CoreTranslation {
   private static final String FILE = "core.js";
+
+  /**
+   * Hides the class files of the running JDK, which may be too new for TeaVM to read. TeaVM has its
+   * own class library, but looks in the JDK for what that lacks.
+   */
+  private static final class WithoutJdkClassFiles extends ClassLoader {
+    WithoutJdkClassFiles() {
+      super(CoreTranslation.class.getClassLoader());
+    }
+
+    @Override
+    public @Nullable URL getResource(String name) {
+      URL url = super.getResource(name);
+      return url != null && url.getProtocol().equals("jrt") ? null : url;
+    }
+  }
 
   private CoreTranslation() {}
 
@@ -43,7 +61,7 @@ final class CoreTranslation {
     tool.setJsModuleType(JSModuleType.ES2015);
     tool.setOptimizationLevel(TeaVMOptimizationLevel.ADVANCED);
     tool.setObfuscated(true);
-    tool.setClassLoader(CoreTranslation.class.getClassLoader());
+    tool.setClassLoader(new WithoutJdkClassFiles());
     tool.setClassPath(entries);
     tool.setLog(new EmptyTeaVMToolLog());
     try {

@@ -174,8 +174,10 @@ final class WeakenedCore {
     for (Class<?> type : List.of(Raft.class, World.class, Challenge.class, Nullable.class)) {
       classPath.add(location(type).toString());
     }
+    // TeaVM reads these classes, and cannot read the class files of a JDK that is newer than it.
     List<String> options =
-        List.of("-proc:none", "-cp", classPath.toString(), "-d", output.toString());
+        List.of(
+            "--release", "25", "-proc:none", "-cp", classPath.toString(), "-d", output.toString());
     try (StandardJavaFileManager manager = javac.getStandardFileManager(null, null, UTF_8)) {
       var units = manager.getJavaFileObjectsFromPaths(files);
       if (!javac.getTask(errors, manager, null, options, null, units).call()) {

@@ -8,7 +8,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -146,10 +145,11 @@ public final class FileDisk implements Disk {
 
   @Override
   public long freeBytes() throws IOException {
-    FileStore store = Files.getFileStore(directory);
-    long usableBytes = store.getUsableSpace();
+    // Files.getFileStore fails in a chroot, where the mount table lacks the file system.
+    java.io.File volume = directory.toFile();
+    long usableBytes = volume.getUsableSpace();
     // Some file systems, such as ramfs, report no size at all.
-    return usableBytes == 0 && store.getTotalSpace() == 0 ? Long.MAX_VALUE : usableBytes;
+    return usableBytes == 0 && volume.getTotalSpace() == 0 ? Long.MAX_VALUE : usableBytes;
   }
 
   /** Creates an empty file unless it exists. */

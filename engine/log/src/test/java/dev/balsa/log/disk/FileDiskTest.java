@@ -57,7 +57,7 @@ class FileDiskTest {
   @Test
   void reportsFreeSpaceOfVolume() throws IOException {
     assertThat(FileDisk.at(directory).freeBytes())
-        .isBetween(1L, Files.getFileStore(directory).getTotalSpace());
+        .isBetween(1L, directory.toFile().getTotalSpace());
   }
 
   /** Like /proc, ramfs and some FUSE file systems report that nothing is free out of nothing. */

@@ -150,14 +150,15 @@ class OutageLogTest {
 
   @Test
   void warningsDoNotWaitForTheRequestTimeout() {
-    var builder = lazy("127.0.0.1:" + Ports.reserve()).requestTimeout(Duration.ofHours(1));
+    String endpoint = "127.0.0.1:" + Ports.reserve();
+    var builder = lazy(endpoint).requestTimeout(Duration.ofHours(1));
     Connector connector = ((GrpcClientBuilder) builder).connector();
     var settings = new RemoteSettings("test", 3_600_000, 10, false, null);
     try (var client = new RemoteBalsa(connector.transport(), connector.threads(), settings)) {
       connector.connectInBackground(client, Duration.ofMillis(50));
       Await.until(
           "the warning is repeated with its cause",
-          () -> logged.stream().filter(line -> line.contains("Connection refused")).count() > 1);
+          () -> logged.stream().filter(line -> line.contains(endpoint + ": ")).count() > 1);
     }
   }
 }

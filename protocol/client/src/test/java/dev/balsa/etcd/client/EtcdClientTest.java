@@ -73,7 +73,7 @@ class EtcdClientTest {
     InetSocketAddress leaderless = server(NO_LEADER).address();
     assertThatExceptionOfType(NotDone.class)
         .isThrownBy(() -> client(closed, unknown, leaderless).call(Rpc.PUT, PUT))
-        .withMessageContaining(closed.getPort() + ": Connection refused; ")
+        .withMessageMatching(".*:" + closed.getPort() + ": (?!unknown host|no leader)[^;]+; .*")
         .withMessageContaining("no-such-host.invalid:1: unknown host; ")
         .withMessageEndingWith(leaderless.getPort() + ": no leader")
         .matches(e -> e.responded() && e.isTransient() && e.reason().equals("no leader"));

@@ -83,7 +83,7 @@ public final class GuidedRun {
   public static boolean run(RunPlan plan, Report report) throws IOException, BusyException {
     Directory.clear(plan.layout("", 3));
     boolean stuck;
-    try (LabCluster labCluster = LabCluster.create(plan, plan.layout("", 3), List.of());
+    try (LabCluster labCluster = LabCluster.create(plan, plan.layout("", 3), List.of(), report);
         PageOpener page = new PageOpener(labCluster);
         Terminal terminal = Terminal.open();
         NodePoller pictures = new NodePoller(labCluster)) {
@@ -152,6 +152,7 @@ public final class GuidedRun {
         .distinct()
         .map(GuidedRun::failure)
         .forEach(text::add);
+    labCluster.slowStart().ifPresent(notice -> text.add(notice + " Press q to quit."));
     String wrong = failure;
     if (wrong != null) {
       text.add(wrong);

@@ -60,6 +60,11 @@ public final class Narrator implements NodeObserver {
     this.output = output;
   }
 
+  /** Returns whether a line is about the leader's search for the end of a follower's log. */
+  public static boolean isProbe(String line) {
+    return line.contains(STEP) || line.contains(MATCHES);
+  }
+
   @Override
   public void on(NodeEvent event) {
     if (event instanceof NodeEvent.TurnEnded turn) {

@@ -1,7 +1,9 @@
 package dev.balsa.lab.screen;
 
+import dev.balsa.lab.lesson.Narrator;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * A screen with one row per node: its state on the left and its console log on the right.
@@ -83,10 +85,14 @@ public record ClusterScreen(
     int right = columns - 1 - left;
     String command = "tail -f node" + node.node() + "_CUSTOMLOG.log";
     lines.add(title(node, "", left, isColored) + "+" + Text.rule(command, right));
-    List<String> log = node.files().consoleLines();
+    List<String> all = node.files().consoleLines();
+    // Probes must not push out the lines for which the exercise asks.
+    Predicate<String> isKept = line -> all.size() <= height || !Narrator.isProbe(line);
+    List<String> log = all.stream().filter(isKept).toList();
+    int newLines = (int) all.stream().skip(node.oldLines()).filter(isKept).count();
     List<String> shown = new ArrayList<>(Text.tail(log, right, height));
     int end = Math.min(log.size(), height);
-    for (int row = Math.max(0, end - (log.size() - node.oldLines())); row < end; row++) {
+    for (int row = Math.max(0, end - newLines); row < end; row++) {
       shown.set(row, Color.NEW_LINE.paint(shown.get(row), isColored));
     }
     lines.addAll(Text.beside(Text.head(node.facts(), left, height), shown));

@@ -76,7 +76,7 @@ public final class AutoRun {
         "A candidate needs votes from two of the three nodes. The leader commits an",
         "entry once a majority has stored it, and then every node applies it.");
     Directory.clear(plan.layout("", 3));
-    try (LabCluster labCluster = LabCluster.create(plan, plan.layout("", 3), List.of())) {
+    try (LabCluster labCluster = LabCluster.create(plan, plan.layout("", 3), List.of(), report)) {
       new StartupChecks(labCluster, report).run();
       ThreeNodes three = new ThreeNodes(labCluster, report);
       three.firstValue();
@@ -106,7 +106,7 @@ public final class AutoRun {
         "so writes fail until a majority is running again.");
     Layout layout = plan.layout("kill9", 3);
     Directory.clear(layout);
-    try (LabCluster labCluster = LabCluster.create(plan, layout, List.of())) {
+    try (LabCluster labCluster = LabCluster.create(plan, layout, List.of(), report)) {
       ThreeNodes three = new ThreeNodes(labCluster, report);
       labCluster.startAll();
       three.firstValue();
@@ -127,7 +127,7 @@ public final class AutoRun {
         "Then the leader is isolated, a file is deleted, and a log is corrupted.");
     Layout layout = plan.layout("five", 5);
     Directory.clear(layout);
-    try (LabCluster labCluster = LabCluster.create(plan, layout, List.of("--no-demo"))) {
+    try (LabCluster labCluster = LabCluster.create(plan, layout, List.of("--no-demo"), report)) {
       FiveNodes five = new FiveNodes(labCluster, report);
       labCluster.startAll();
       five.staleValue();

@@ -23,7 +23,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The five-node scenarios: reads from a node that missed a write, and writes to an isolated leader.
@@ -79,17 +78,14 @@ final class FiveNodes {
   private void readAtReturn(long node) throws IOException, InterruptedException {
     EtcdClient client = labCluster.cluster().client(node);
     Duration timeout = Duration.ofMillis(Poll.TIMEOUT_MILLIS);
+    EtcdClient.SerializableRead oldest = labCluster.awaitResponse(node, () -> readLocally(client));
     long lastResponse = System.nanoTime();
     int fresh = 0;
     int rejected = 0;
     int old = 0;
-    EtcdClient.SerializableRead oldest = null;
     while (fresh + old < READS
         && System.nanoTime() - lastResponse < Poll.TIMEOUT_MILLIS * 1_000_000) {
       try {
-        if (oldest == null) {
-          oldest = client.serializableRange(TextRequests.get(VARIABLE), timeout);
-        }
         if (TextRequests.value(client.call(Rpc.RANGE, TextRequests.get(VARIABLE), timeout))
             .equals(Optional.of(NEW))) {
           fresh++;
@@ -99,7 +95,7 @@ final class FiveNodes {
         lastResponse = System.nanoTime();
       } catch (ClientException e) {
         rejected += e.responded() ? 1 : 0;
-        // A tight loop would starve the starting node.
+        // A tight loop would starve the node while it catches up.
         Thread.sleep(RECONNECT_MILLIS);
       }
     }
@@ -115,13 +111,15 @@ final class FiveNodes {
     localRead(oldest);
   }
 
-  private void localRead(EtcdClient.@Nullable SerializableRead local) {
-    if (local == null) {
-      report.check(
-          new Fact(
-              Requirement.LC_35, false, "a response to a local read", "none before the timeout"));
-      return;
+  private static EtcdClient.SerializableRead readLocally(EtcdClient client) throws IOException {
+    try {
+      return client.serializableRange(TextRequests.get(VARIABLE), LabCluster.START_REQUEST_TIMEOUT);
+    } catch (ClientException notYet) {
+      throw new IOException(notYet.plainReason(), notYet);
     }
+  }
+
+  private void localRead(EtcdClient.SerializableRead local) {
     Staleness age = local.staleness();
     report.check(
         new Fact(
@@ -255,7 +253,7 @@ final class FiveNodes {
     int printed = labCluster.errors(node).length();
     flip(segment);
     report.event("Node " + node + " is killed, and restarted with one bit of its log flipped.");
-    int code = labCluster.spawn(node).awaitExit();
+    int code = labCluster.failToStart(node);
     String output = labCluster.errors(node).substring(printed).lines().findFirst().orElse("");
     flip(segment);
     report.check(

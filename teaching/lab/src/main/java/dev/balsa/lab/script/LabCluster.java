@@ -29,7 +29,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster on which lab steps run, with access to its processes, files and node status. Not
@@ -38,31 +40,42 @@ import java.util.stream.Stream;
 public final class LabCluster implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMillis(Poll.TIMEOUT_MILLIS);
 
+  /** A start that takes longer than this is reported, and again after each further period. */
+  private static final long SLOW_START_SECONDS = 10;
+
+  /** The timeout of a request that is repeated until a node has started. */
+  static final Duration START_REQUEST_TIMEOUT = Duration.ofSeconds(SLOW_START_SECONDS);
+
   private final RunPlan plan;
   private final Layout layout;
   private final LocalCluster cluster;
   private final Observation observation;
+  private final Report report;
+  private volatile @Nullable String slowStart;
 
-  private LabCluster(RunPlan plan, Layout layout, LocalCluster cluster, Observation observation) {
+  private LabCluster(RunPlan plan, Layout layout, LocalCluster cluster, Report report)
+      throws IOException {
     this.layout = layout;
     this.plan = plan;
     this.cluster = cluster;
-    this.observation = observation;
+    this.observation = Observation.ofChildren(layout, cluster, plan.variable());
+    this.report = report;
   }
 
   /**
    * Creates a cluster without starting its nodes. Their events are recorded in the working
    * directory.
    *
+   * @param report receives a note while a node is slow to start
    * @throws BusyException if a port or the directory is in use
    */
-  public static LabCluster create(RunPlan plan, Layout layout, List<String> moreOptions)
+  public static LabCluster create(
+      RunPlan plan, Layout layout, List<String> moreOptions, Report report)
       throws IOException, BusyException {
     List<String> options = new ArrayList<>(plan.nodeOptions());
     options.addAll(moreOptions);
     LocalCluster cluster = new LabNodes(layout, Launch.current(), options).cluster();
-    return new LabCluster(
-        plan, layout, cluster, Observation.ofChildren(layout, cluster, plan.variable()));
+    return new LabCluster(plan, layout, cluster, report);
   }
 
   /**
@@ -223,9 +236,14 @@ public final class LabCluster implements AutoCloseable {
     return process;
   }
 
-  /** Starts a process that does not count as a node of the cluster, such as a second copy. */
-  public ChildProcess spawn(long node) throws IOException {
-    return cluster.spawn(LabNodes.member(layout, node), cluster.members());
+  /**
+   * Starts a process that is expected to refuse to run, such as a second copy of a node, and
+   * returns its exit code. It does not count as a node of the cluster.
+   */
+  int failToStart(long node) throws IOException, InterruptedException {
+    ChildProcess process = cluster.spawn(LabNodes.member(layout, node), cluster.members());
+    awaitStart(node, () -> Poll.require(!process.isAlive(), "it has not exited"));
+    return process.exitCode();
   }
 
   /** Starts all nodes and waits until they respond. */
@@ -238,14 +256,53 @@ public final class LabCluster implements AutoCloseable {
 
   /** Waits until a node responds. */
   public void awaitResponse(long node) throws IOException, InterruptedException {
-    Poll.until(
-        "the start of node " + node,
+    awaitResponse(node, () -> NodeView.request(cluster.client(node), node, START_REQUEST_TIMEOUT));
+  }
+
+  /**
+   * Repeats a request to a node that is starting until it responds, and returns the response.
+   *
+   * @throws IOException if the node exits, or the plan's timeout for a start elapses
+   */
+  <T> T awaitResponse(long node, Poll.Probe<T> request) throws IOException, InterruptedException {
+    return awaitStart(
+        node,
         () -> {
           if (!cluster.isAlive(node)) {
             throw new DeadNodeException(node, errors(node));
           }
-          return view(node).node() == node;
+          return request.now();
         });
+  }
+
+  private <T> T awaitStart(long node, Poll.Probe<T> probe)
+      throws IOException, InterruptedException {
+    long begun = System.nanoTime();
+    try {
+      return Poll.within(
+          plan.startTimeoutMillis(),
+          "the start of node " + node,
+          () -> {
+            reportSlowStart(node, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun));
+            return probe.now();
+          });
+    } finally {
+      slowStart = null;
+    }
+  }
+
+  private void reportSlowStart(long node, long seconds) {
+    long rounded = seconds - seconds % SLOW_START_SECONDS;
+    String notice = "Node %d is still starting after %d s.".formatted(node, rounded);
+    if (rounded > 0 && !notice.equals(slowStart)) {
+      slowStart = notice;
+      report.note(notice);
+    }
+  }
+
+  /** Returns a sentence about the start that is being awaited, if it is slow. Thread-safe. */
+  public Optional<String> slowStart() {
+    return Optional.ofNullable(slowStart);
   }
 
   /** Thrown if a node has exited unexpectedly. */

@@ -40,7 +40,7 @@ public final class LogRepairDemo {
         "Node 3 rejects AppendEntries until the preceding entry matches its own.",
         "After each rejection, the leader decrements nextIndex and retries.");
     List<String> options = List.of("--no-demo", "--one-step", Double.toString(stepSeconds));
-    try (LabCluster labCluster = built(plan, DIRECTORY_ONE_STEP, options)) {
+    try (LabCluster labCluster = built(plan, report, DIRECTORY_ONE_STEP, options)) {
       new LogRepairScenario(labCluster, report).run(true, Math.round(stepSeconds * 1_000));
       report.conclude("The leader finds the last matching entry and replaces everything after it.");
     }
@@ -53,7 +53,7 @@ public final class LogRepairDemo {
         "Faster log repair, then snapshots (" + plan.directory() + "/" + DIRECTORY_HINTS + ")",
         "A rejection now carries a hint, so the leader skips the conflicting terms.",
         "Later it compacts its log, and followers that lag need a snapshot.");
-    try (LabCluster labCluster = built(plan, DIRECTORY_HINTS, SnapshotScenario.OPTIONS)) {
+    try (LabCluster labCluster = built(plan, report, DIRECTORY_HINTS, SnapshotScenario.OPTIONS)) {
       new LogRepairScenario(labCluster, report).run(false, 0);
       report.conclude("Hints let the leader skip conflicting entries instead of probing each one.");
       SnapshotScenario path = new SnapshotScenario(labCluster, report);
@@ -63,11 +63,12 @@ public final class LogRepairDemo {
     }
   }
 
-  private static LabCluster built(RunPlan plan, String directory, List<String> options)
+  private static LabCluster built(
+      RunPlan plan, Report report, String directory, List<String> options)
       throws IOException, BusyException {
     Layout layout = plan.layout(directory, 3);
     Directory.clear(layout);
     LogRepairScenario.build(layout);
-    return LabCluster.create(plan, layout, options);
+    return LabCluster.create(plan, layout, options, report);
   }
 }

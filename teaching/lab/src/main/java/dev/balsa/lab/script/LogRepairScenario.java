@@ -147,9 +147,7 @@ final class LogRepairScenario {
 
   /** Returns the leader's console lines about the repair. */
   private List<String> repairLines() throws IOException {
-    return labCluster.files(LEADER).consoleLines().stream()
-        .filter(line -> line.contains(Narrator.STEP) || line.contains(Narrator.MATCHES))
-        .toList();
+    return labCluster.files(LEADER).consoleLines().stream().filter(Narrator::isProbe).toList();
   }
 
   private void probes(List<String> logged, boolean oneStep) {

@@ -5,7 +5,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Polls until a condition holds or a timeout elapses. */
 public final class Poll {
-  /** The bound on every wait. It only ends a run that is stuck, and is not a measure of speed. */
+  /**
+   * The bound on every wait except that for a node's start. It only ends a run that is stuck, and
+   * is not a measure of speed.
+   */
   static final long TIMEOUT_MILLIS = 60_000;
 
   private static final long STEP_MILLIS = 50;
@@ -31,7 +34,12 @@ public final class Poll {
   /** Like {@link #value(String, Probe)}, for an event that follows a deliberate pause. */
   static <T> T value(String what, long pauseMillis, Probe<T> probe)
       throws IOException, InterruptedException {
-    long timeoutMillis = pauseMillis + TIMEOUT_MILLIS;
+    return within(pauseMillis + TIMEOUT_MILLIS, what, probe);
+  }
+
+  /** Like {@link #value(String, Probe)}, with another timeout. */
+  static <T> T within(long timeoutMillis, String what, Probe<T> probe)
+      throws IOException, InterruptedException {
     long begun = System.nanoTime();
     while (true) {
       try {

@@ -11,12 +11,19 @@ import java.util.Locale;
  * @param directory the working directory
  * @param basePort the first peer port; see {@link Layout}
  * @param pauseMillis how long a new leader waits before it writes, 0 to 600,000
+ * @param startTimeoutMillis how long to wait for the start of a node whose process is alive
  * @param variable the key that the leaders write
  * @param first the first leader's value
  * @param second the next leader's value
  */
 public record RunPlan(
-    Path directory, int basePort, long pauseMillis, String variable, String first, String second) {
+    Path directory,
+    int basePort,
+    long pauseMillis,
+    long startTimeoutMillis,
+    String variable,
+    String first,
+    String second) {
   /** The maximum pause, in milliseconds. */
   public static final long PAUSE_MILLIS_MAX = 600_000;
 

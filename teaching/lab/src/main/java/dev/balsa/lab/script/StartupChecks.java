@@ -1,6 +1,5 @@
 package dev.balsa.lab.script;
 
-import dev.balsa.faults.ChildProcess;
 import dev.balsa.faults.LocalMember;
 import dev.balsa.lab.check.Fact;
 import dev.balsa.lab.check.LeadershipChecks;
@@ -61,8 +60,7 @@ public final class StartupChecks {
   private void unknownNode() throws IOException, InterruptedException {
     long unknown = labCluster.layout().size() + 1L;
     List<String> before = LabCluster.listing(labCluster.layout().directory());
-    ChildProcess wrong = labCluster.spawn(unknown);
-    int code = wrong.awaitExit();
+    int code = labCluster.failToStart(unknown);
     String errors = labCluster.errors(unknown);
     LocalMember files = LabNodes.member(labCluster.layout(), unknown);
     Files.delete(files.output());
@@ -80,8 +78,7 @@ public final class StartupChecks {
   private void secondCopy(long node) throws IOException, InterruptedException {
     String pid = Long.toString(labCluster.cluster().process(node).pid());
     int length = labCluster.errors(node).length();
-    ChildProcess copy = labCluster.spawn(node);
-    int code = copy.awaitExit();
+    int code = labCluster.failToStart(node);
     String errors = labCluster.errors(node).substring(length);
     report.check(
         new Fact(

@@ -27,7 +27,7 @@ final class BadCodeTest {
       quoteCharacter = '`',
       textBlock =
           """
-          role = Role.CANDIDAT;                     | The code does not compile      | cannot find symbol
+          role = Role.CANDIDAT;                     | The code does not compile      | CANDIDAT
           log.get(7);                               | An exception                   | there is no entry 7
           send(id, null);                           | An exception                   | can send to [2, 3]
           while (id > 0) {}                         | An endless loop                | had not returned

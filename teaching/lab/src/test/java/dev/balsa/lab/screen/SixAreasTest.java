@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.NodeView;
+import dev.balsa.lab.lesson.Narrator;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -59,6 +61,26 @@ class SixAreasTest {
     List<String> stripped = new ArrayList<>();
     lines.forEach(line -> stripped.add(line.stripTrailing()));
     return String.join("\n", stripped) + "\n";
+  }
+
+  @Test
+  void probesNeverPushOutTheLinesOfTheExercise() {
+    List<String> exercise = leader().files().consoleLines();
+    List<String> probes =
+        List.of(
+            "127.0.0.1:8001 rejected AppendEntries with prevLogIndex 3" + Narrator.STEP + "4 -> 1.",
+            "127.0.0.1:8001" + Narrator.MATCHES + "0 after 2 probes; sending the later entries.");
+    for (int position = 0; position <= exercise.size(); position++) {
+      List<String> log = new ArrayList<>(exercise);
+      log.addAll(position, probes);
+      NodeFiles files = new NodeFiles(1, "", "", "", String.join("\n", log));
+      List<NodeDisplay> nodes =
+          List.of(new NodeDisplay(1, "", "running", null, files, 0), follower(), absent());
+      ClusterScreen screen =
+          new ClusterScreen("h", Collections.nCopies(9, "text"), nodes, 0, false, "f");
+      assertThat(draw(screen, 80, 24)).contains(exercise);
+      assertThat(draw(screen, 200, 40)).contains(log);
+    }
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.balsa.testing.filesystem;
 
+import java.io.File;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -31,7 +32,9 @@ final class VolumeFileSystem extends FileSystem {
     @Override
     public @Nullable Object invoke(Object path, Method method, Object @Nullable [] arguments)
         throws Throwable {
-      if (method.isDefault()) {
+      if (method.getName().equals("toFile")) {
+        return new File("\0"); // an invalid name, for which the size of the volume is unknown
+      } else if (method.isDefault()) {
         return InvocationHandler.invokeDefault(path, method, arguments);
       }
       Object argument = arguments == null ? null : arguments[0];
