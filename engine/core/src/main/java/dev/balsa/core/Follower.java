@@ -228,11 +228,20 @@ final class Follower implements Role {
       // serve reads.
       state.note(RarePath.CAMPAIGN_LEFT_TO_OTHERS);
       state.forgetLeader();
-      campaignDeferred = true;
-      electionDeadlineNanos = state.nowNanos() + 2 * state.timeouts().electionNanos();
-      return this;
+      electionDeadlineNanos = state.nowNanos();
+      return deferCampaign();
     }
     return Candidate.campaign(state);
+  }
+
+  /**
+   * Extends the election deadline by the maximum election timeout, so that the other servers
+   * campaign first. Hearing from a leader or granting a vote ends the delay.
+   */
+  Follower deferCampaign() {
+    campaignDeferred = true;
+    electionDeadlineNanos += 2 * state.timeouts().electionNanos();
+    return this;
   }
 
   /**

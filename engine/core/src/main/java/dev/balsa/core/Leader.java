@@ -297,7 +297,8 @@ final class Leader implements Role {
     state.leaderHeardAt(followers.quorumContactNanos());
     if (!state.membership().isSoleVoter()) {
       if (state.nowNanos() - quorumCheckStartNanos() >= state.timeouts().electionNanos()) {
-        return stepDown(RarePath.LEADER_WITHOUT_MAJORITY);
+        // Its log is the longest, so it would often win again, and then fail for the same reason.
+        return stepDown(RarePath.LEADER_WITHOUT_MAJORITY).deferCampaign();
       }
       if (isWriteStalled() && followers.anyHasFasterDisk()) {
         return stepDown(RarePath.LEADER_DISK_HANGS);
@@ -344,7 +345,7 @@ final class Leader implements Role {
     return !space.acceptsProposals();
   }
 
-  private Role stepDown(RarePath path) {
+  private Follower stepDown(RarePath path) {
     state.note(path);
     state.forgetLeader();
     return new Follower(state, electionDeadlineNanos());

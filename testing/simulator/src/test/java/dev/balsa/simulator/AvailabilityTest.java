@@ -122,6 +122,58 @@ class AvailabilityTest {
     }
   }
 
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void stallsOfAllDisksSendNobodyAwayWhicheverMemberHasTheClients(long seed) {
+    Random random = new Random(new SeededRandom(seed).next());
+    Scenario cluster = start(seed, random.nextBoolean() ? 3 : 5);
+    for (long writer : List.of(cluster.leader(), cluster.others(cluster.leader()).getFirst())) {
+      for (int stall = 0; stall < 6; stall++) {
+        cluster.others().forEach(member -> cluster.hangDisk(member, 3));
+        for (int check = 7 + random.nextInt(3); check > 0; check--) {
+          step(cluster, writer);
+          assertThat(unavailable(cluster)).as("clients at member %d", writer).isEmpty();
+        }
+      }
+    }
+  }
+
+  @Test
+  void leaderIsNotBlamedForItsSlowWrites() {
+    Scenario cluster = start(Seeds.FIRST, 3);
+    long leader = cluster.leader();
+    cluster.others().forEach(member -> cluster.hangDisk(member, 4));
+    for (int check = 0; check < 12; check++) {
+      // The followers do not check themselves, so they report no symptom.
+      availability(cluster, leader).check();
+      var _ = cluster.put(leader, "key", "");
+      cluster.run(0.5);
+      assertThat(availability(cluster, leader).problem()).isNull();
+    }
+    assertThat(cluster.leads(leader)).isTrue();
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void leaderThatLostItsMajorityLeavesTheElectionToOthersUnlessOnlyItCanWin(long seed) {
+    Scenario cluster = start(seed, 3);
+    for (int round = 0; round < 4; round++) {
+      long old = cluster.leader();
+      List<Long> others = cluster.others(old);
+      boolean onlyItCanWin = round == 3;
+      if (onlyItCanWin) {
+        cluster.kill(others.getLast());
+        cluster.cutOneWay(old, others.getFirst());
+      }
+      others.forEach(member -> cluster.cutOneWay(member, old));
+      var _ = cluster.put(old, "key", "");
+      cluster.awaitExactly("the leader steps down", () -> !cluster.leads(old));
+      cluster.join();
+      assertThat(cluster.leader() == old).isEqualTo(onlyItCanWin);
+      run(cluster, 3);
+    }
+  }
+
   @Test
   void fullDiskIsFinalOnlyIfAMajorityIsFull() {
     Scenario cluster = start(Seeds.FIRST, 3);

@@ -471,9 +471,16 @@ public final class WatchHub {
   private void notifyProgress(Watcher watcher) {
     restartInterval(watcher);
     if (watcher.state == State.SYNCED && watcher.stream.isIdle()) {
-      long revision = marking == null ? dispatched : marking.first - 1;
-      watcher.stream.sink.send(new WatchResponse.Progress(watcher.id, revision));
+      watcher.stream.sendProgress(watcher, receivedRevision(watcher));
     }
+  }
+
+  /** Returns the revision up to which a watcher has been sent all its changes. */
+  long receivedRevision(Watcher watcher) {
+    if (watcher.state != State.SYNCED) {
+      return watcher.next - 1;
+    }
+    return marking == null ? dispatched : marking.first - 1;
   }
 
   private void restartInterval(Watcher watcher) {

@@ -39,6 +39,9 @@ public final class WatchStream {
   /** The minimum revision that satisfies a progress request. */
   private long progressRevision;
 
+  /** The revision of the last progress response that all current watchers were sent, or 0. */
+  private long reportedRevision;
+
   private long sizeBytes;
   private long nextId;
   private boolean closed;
@@ -70,9 +73,11 @@ public final class WatchStream {
     long id = request.watchId() == 0 ? freeId() : request.watchId();
     long first = request.startRevision() == 0 ? revision + 1 : request.startRevision();
     Watcher watcher = new Watcher(this, id, request, hub.view().compactRevision());
+    watcher.sentRevision = first - 1;
     watchers.put(id, watcher);
     sizeBytes += request.sizeBytes();
     progressRevision = revision;
+    reportedRevision = 0;
     hub.add(watcher, first);
     sink.send(new WatchResponse.Created(id, revision));
     return id;
@@ -100,11 +105,28 @@ public final class WatchStream {
   }
 
   /**
+   * Prepares the client to resume its watchers elsewhere, because the stream is about to end. Sends
+   * {@link WatchResponse.Progress} immediately, even if the sink is not ready, to each watcher
+   * whose last message a compaction has passed. The client would otherwise ask for a compacted
+   * revision. Takes time in proportion to the watchers of this stream.
+   */
+  public void prepareToResume() {
+    for (Watcher watcher : List.copyOf(watchers.values())) {
+      long revision = hub.receivedRevision(watcher);
+      long sentRevision = Math.max(watcher.sentRevision, reportedRevision);
+      if (!closed && sentRevision < Math.min(revision, hub.view().compactRevision())) {
+        sendProgress(watcher, revision);
+      }
+    }
+  }
+
+  /**
    * Sends a revision again, before any other events. A sink may call this when it receives the last
    * part of that revision, for example after measuring the parts.
    */
   public void resend(Events lastPart) {
     current = Objects.requireNonNull(watchers.get(lastPart.watchId()));
+    current.sentRevision = 0; // the sink has not passed the events on
     hub.move(current, lastPart.revision());
   }
 
@@ -157,6 +179,10 @@ public final class WatchStream {
     List<Change> collected = parts == null && events.partial() ? new ArrayList<>() : parts;
     parts = events.partial() ? collected : null;
     current = events.partial() ? watcher : null;
+    if (!events.partial() && !events.changes().isEmpty()) {
+      // etcd's Go client resumes after its last event, and ignores the revision in the header.
+      watcher.sentRevision = events.changes().getLast().revision();
+    }
     if (collected == null || sink.acceptsParts()) {
       sink.send(events);
       return;
@@ -168,11 +194,17 @@ public final class WatchStream {
     }
   }
 
+  void sendProgress(Watcher watcher, long revision) {
+    watcher.sentRevision = revision;
+    sink.send(new WatchResponse.Progress(watcher.id, revision));
+  }
+
   void sendRequestedProgress(long dispatched) {
     if (progressRequested && unsynced.size() == 0 && dispatched >= progressRevision && isIdle()) {
       progressRequested = false;
       // A client resumes from this revision, so it must not precede any start revision.
       if (!watchers.isEmpty() && aheadCount == 0) {
+        reportedRevision = dispatched;
         sink.send(new WatchResponse.Progress(NO_WATCH_ID, dispatched));
       }
     }

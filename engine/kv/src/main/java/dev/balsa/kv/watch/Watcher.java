@@ -39,6 +39,9 @@ final class Watcher {
   /** The number of changes of the next revision that have been read. */
   int offset;
 
+  /** The revision after which the client would resume, judging by what it has been sent. */
+  long sentRevision;
+
   long progressDueMillis;
 
   /** Its neighbors in a {@link WatcherList}. */

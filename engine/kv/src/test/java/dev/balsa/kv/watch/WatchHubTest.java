@@ -96,6 +96,30 @@ class WatchHubTest implements WatchSink {
   }
 
   @Test
+  void endingStreamReportsProgressOnlyIfACompactionHasPassedTheLastMessage() {
+    watch(A, 0);
+    putEach("a", "b", "b", "b");
+    member.apply(new CompactionRequest(2));
+    sent();
+    stream.prepareToResume();
+    assertThat(sent()).isEmpty();
+
+    member.apply(new CompactionRequest(3));
+    sent();
+    stream.prepareToResume();
+    stream.prepareToResume();
+    assertThat(sent()).containsExactly("progress 0 at 5");
+
+    putEach("b", "b");
+    member.apply(new CompactionRequest(6));
+    sent();
+    stream.requestProgress();
+    assertThat(sent()).containsExactly("progress -1 at 7");
+    stream.prepareToResume();
+    assertThat(sent()).isEmpty();
+  }
+
+  @Test
   void prevKvIsPreviousPair() {
     watch(A, 0, Option.PREV_KV);
     putEach("a", "a");

@@ -34,7 +34,8 @@ import org.junit.jupiter.api.Test;
 class WatchModelTest {
   private record Event(long revision, Bytes key, boolean deletion) {}
 
-  private record Cursor(WatchRequest request, long next) {}
+  /** A watcher's position. etcd's Go client would resume it after the revision {@code told}. */
+  private record Cursor(WatchRequest request, long next, long told) {}
 
   @Test
   @FaultsTest
@@ -74,6 +75,12 @@ class WatchModelTest {
       clients.forEach(client -> client.read(Integer.MAX_VALUE));
       member.settle();
       for (Client client : clients) {
+        client.prepareToResume();
+        long compacted = member.hub.view().compactRevision();
+        client
+            .cursors
+            .values()
+            .forEach(each -> assertThat(each.told).isGreaterThanOrEqualTo(compacted));
         client.cursors.values().forEach(each -> assertThat(due(each, Long.MAX_VALUE)).isEmpty());
         client.stream.close();
       }
@@ -109,6 +116,7 @@ class WatchModelTest {
             member.reads.remove(random.nextInt(member.reads.size())).run();
           }
         }
+        case 15 -> client.prepareToResume();
         default -> member.turn();
       }
     }
@@ -181,7 +189,18 @@ class WatchModelTest {
         WatchRequest request = WatchRequest.of(KeyRange.of(Bytes.utf8(key()), end), start, options);
         long id = stream.create(request);
         if (!request.keys().isEmpty()) {
-          cursors.put(id, new Cursor(request, start == 0 ? revision + 1 : start));
+          long first = start == 0 ? revision + 1 : start;
+          cursors.put(id, new Cursor(request, first, first - 1));
+        }
+      }
+
+      /** The progress that this sends is checked like any other. */
+      void prepareToResume() {
+        if (parts.isEmpty()) {
+          int before = room;
+          room = Integer.MAX_VALUE;
+          stream.prepareToResume();
+          room = before;
         }
       }
 
@@ -252,7 +271,8 @@ class WatchModelTest {
         Cursor cursor = take(id);
         assertThat(revision).isGreaterThanOrEqualTo(cursor.next - 1);
         assertThat(received).isEqualTo(due(cursor, revision));
-        cursors.put(id, new Cursor(cursor.request, revision + 1));
+        long told = received.isEmpty() ? revision : received.getLast().revision;
+        cursors.put(id, new Cursor(cursor.request, revision + 1, told));
       }
 
       Cursor take(long id) {

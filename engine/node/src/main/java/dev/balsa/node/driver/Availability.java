@@ -2,6 +2,7 @@ package dev.balsa.node.driver;
 
 import dev.balsa.core.CoreStatus;
 import dev.balsa.core.HardState;
+import dev.balsa.core.RoleName;
 import dev.balsa.node.PeerMessage.Symptoms;
 import dev.balsa.node.RequestException.Unknown;
 import dev.balsa.node.agents.NodeContext;
@@ -18,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The member tests itself without writing: each {@link #check} starts a linearizable read and
  * follows one write of a client. It is <em>slow</em> if either takes longer than an election
  * timeout. A member that stays slow, or whose disk is full, is unavailable, unless a majority
- * reports the same symptom, because no other member would then do better.
+ * reports the same symptom, because no other member would then do better. For that reason too, a
+ * leader's slow writes are not held against it: the writes of every other member pass through it. A
+ * leader whose disk alone hangs steps down, and is then judged like any follower.
  *
  * <p>Checks are counted instead of timed, so that a pause of this process does not look like an
  * outage. Thread-safe.
@@ -47,6 +50,8 @@ public final class Availability {
 
   private long lastCheckNanos;
   private long checkBeforeLastNanos;
+  private long lastCommitIndex;
+  private int uncommittedChecks;
   private int writeChecks;
   private int slowChecks;
   private long goodChecks;
@@ -69,8 +74,12 @@ public final class Availability {
 
   /** Evaluates the earlier tests, starts the next, and reports any symptom to the other members. */
   public synchronized void check() {
+    CoreStatus status = node.coreStatus();
     boolean isWriteSlow = checkWrite();
-    isSlow = isWriteSlow || !applier.staleness().isConfirmedSince(checkBeforeLastNanos);
+    boolean isCommitStalled = checkCommit(status);
+    isSlow =
+        (isWriteSlow && status.role() != RoleName.LEADER)
+            || !applier.staleness().isConfirmedSince(checkBeforeLastNanos);
     reports.values().removeIf(report -> report.arrivalNanos - checkBeforeLastNanos < 0);
     checkBeforeLastNanos = lastCheckNanos;
     lastCheckNanos = context.clock().nanos();
@@ -78,8 +87,9 @@ public final class Availability {
     if (hasStarted()) {
       decide(isSharedByMajority(Symptoms::slow));
     }
-    CoreStatus status = node.coreStatus();
-    Symptoms own = new Symptoms(isSlow || cause != null, status.lacksSpace());
+    Symptoms own =
+        new Symptoms(
+            isSlow || isWriteSlow || isCommitStalled || cause != null, status.lacksSpace());
     if (own.slow() || own.lacksSpace()) {
       status.configuration().configuration().members().stream()
           .filter(member -> member != node.settings().member())
@@ -99,6 +109,17 @@ public final class Availability {
       wantsWrite = true;
     }
     return writeChecks > CHECKS_PER_ELECTION_TIMEOUT;
+  }
+
+  /**
+   * Returns whether the log has had the same first uncommitted entry for two checks. This tells a
+   * member without clients that its writes would be slow, before the others find that theirs are.
+   */
+  private boolean checkCommit(CoreStatus status) {
+    uncommittedChecks = status.commitIndex() == lastCommitIndex ? uncommittedChecks : 0;
+    uncommittedChecks = status.lastIndex() > status.commitIndex() ? uncommittedChecks + 1 : 0;
+    lastCommitIndex = status.commitIndex();
+    return uncommittedChecks >= CHECKS_PER_ELECTION_TIMEOUT;
   }
 
   private void decide(boolean isMajoritySlow) {

@@ -46,6 +46,7 @@ public abstract class Call extends Exchange {
   private final List<Runnable> endActions = new ArrayList<>(2);
   private Runnable readyAction = () -> {};
   private Runnable blockedAction = () -> {};
+  private Runnable moveAction = () -> {};
   private @Nullable RequestListener<Message> listener;
   private Supplier<Caller> caller = () -> Caller.ANONYMOUS;
   private Consumer<Access> rule = Access::checkRoot;
@@ -180,6 +181,22 @@ public abstract class Call extends Exchange {
 
   final void onBlocked(Runnable action) {
     blockedAction = action;
+  }
+
+  /**
+   * Sets the action that sends a stream's last messages before the server ends it, if the client is
+   * to resume it on another member. The action must not wait.
+   */
+  public final void onMove(Runnable action) {
+    moveAction = action;
+  }
+
+  /** Runs the action of {@link #onMove} and then {@code end}. Called from any thread. */
+  final void move(Runnable end) {
+    onLoop(() -> {
+      run(moveAction);
+      end.run();
+    });
   }
 
   /**

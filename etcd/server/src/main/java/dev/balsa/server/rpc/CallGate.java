@@ -31,6 +31,8 @@ import java.util.concurrent.TimeUnit;
 public final class CallGate implements Interceptor, AutoCloseable {
   private static final ApiError LEARNER =
       ApiError.of(ApiError.FAILED_PRECONDITION, "etcdserver: rpc not supported for learner");
+  private static final ApiError TIMED_OUT =
+      ApiError.of(ApiError.UNAVAILABLE, "etcdserver: request timed out");
   private static final Set<String> FOR_LEARNERS =
       Set.of("Maintenance/Status", "Maintenance/Snapshot", "Health/Check", "Health/Watch");
   private static final Set<String> WAITING = Set.of("Lock/Lock", "Election/Campaign");
@@ -199,10 +201,10 @@ public final class CallGate implements Interceptor, AutoCloseable {
         stream.respond(ApiError.NO_LEADER);
       } else if (isFailing && stream.isJson()) {
         // Patroni changes members if its connection fails, but not after an error response.
-        stream.abort();
+        stream.move(stream::abort);
       } else if (isFailing) {
         stream.goAway();
-        stream.respond(ApiError.of(ApiError.UNAVAILABLE, "etcdserver: request timed out"));
+        stream.move(() -> stream.respond(TIMED_OUT));
       }
     }
     if (isFailing) {
@@ -240,10 +242,12 @@ public final class CallGate implements Interceptor, AutoCloseable {
   /** Ends the calls that {@link #drain} does not wait for, now and from now on. */
   public void endStreams() {
     streamsEnded = true;
-    streams.stream()
-        .filter(call -> !call.method().isFinite())
-        .forEach(call -> call.respond(ApiError.STOPPED));
+    streams.stream().filter(call -> !call.method().isFinite()).forEach(CallGate::stop);
     blocked.forEach(CallGate::endBlocked);
+  }
+
+  private static void stop(Call stream) {
+    stream.move(() -> stream.respond(ApiError.STOPPED));
   }
 
   private void onBlocked(Call call) {
@@ -266,6 +270,6 @@ public final class CallGate implements Interceptor, AutoCloseable {
   public void close() {
     closed = true;
     endStreams();
-    streams.forEach(call -> call.respond(ApiError.STOPPED));
+    streams.forEach(CallGate::stop);
   }
 }

@@ -2,11 +2,13 @@ package dev.balsa.server.rpc;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.node.NanoClock;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.server.limits.Limit;
 import dev.balsa.server.limits.LimitTracker;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -20,10 +22,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteAdmission {
   private static final int PRIORITY_WINDOW_BYTES = 64 << 10;
+  private static final int WINDOW_BYTES_MIN = 512 << 10;
 
   private final ServedMember member;
   private final LimitTracker tracker;
   private final long windowBytes;
+
+  /** How long a write should take. A member whose requests take twice as long counts as slow. */
+  private final long targetNanos;
+
   private final WriteWindow writes;
   private final WriteWindow priority = new WriteWindow(PRIORITY_WINDOW_BYTES);
 
@@ -34,7 +41,8 @@ final class WriteAdmission {
     long spareBytes =
         node.limits().queues().proposalBytesMax() - node.consensus().commandBytesMax();
     windowBytes = Math.clamp(spareBytes / 2, 1, windowBytesMax);
-    writes = new WriteWindow(windowBytes);
+    targetNanos = TimeUnit.MILLISECONDS.toNanos(node.consensus().electionTimeoutMillis()) / 2;
+    writes = new WriteWindow(Math.min(WINDOW_BYTES_MIN, windowBytes), windowBytes);
     tracker.register(Limit.WRITE_WINDOW, writes::inFlight, windowBytes);
   }
 
@@ -100,10 +108,20 @@ final class WriteAdmission {
     return started.thenCompose(result -> result);
   }
 
-  private static CompletableFuture<Bytes> start(
+  private CompletableFuture<Bytes> start(
       WriteWindow window, long cost, Supplier<CompletableFuture<Bytes>> propose) {
+    NanoClock clock = member.node().clock();
+    long startNanos = clock.nanos();
+    long load = window.inFlight();
     CompletableFuture<Bytes> result = propose.get();
-    var unused = result.whenComplete((response, failure) -> window.release(cost));
+    var unused =
+        result.whenComplete((response, failure) -> {
+          long elapsedNanos = clock.nanos() - startNanos;
+          if (failure == null || elapsedNanos > targetNanos) { // a rejection shows no speed
+            window.adapt(load, elapsedNanos, targetNanos);
+          }
+          window.release(cost);
+        });
     return result;
   }
 

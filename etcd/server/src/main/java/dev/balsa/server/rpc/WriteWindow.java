@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * write can be neither overtaken nor canceled, so the rest wait here, in a fair order.
  *
  * <p>A write is admitted whenever the window is not full, so the cost in flight can exceed the
- * capacity by one write. While no write waits, admission takes no lock. Thread-safe.
+ * capacity by one write. The capacity can {@linkplain #adapt follow the speed of the cluster}.
+ * While no write waits, admission takes no lock. Thread-safe.
  */
 public final class WriteWindow {
   /** A write that waits for room. */
@@ -46,7 +47,9 @@ public final class WriteWindow {
     }
   }
 
-  private final long capacity;
+  private final long capacityMin;
+  private final long capacityMax;
+  private volatile long capacity;
   private final AtomicLong inFlight = new AtomicLong();
 
   /** Includes admitted writes until they start, so that later ones cannot overtake them. */
@@ -60,7 +63,29 @@ public final class WriteWindow {
 
   /** Creates an empty window for the given total cost. */
   public WriteWindow(long capacity) {
-    this.capacity = capacity;
+    this(capacity, capacity);
+  }
+
+  /**
+   * Creates an empty window that starts at its lowest capacity. A burst that filled the highest one
+   * would be in the log before any write had shown how slow the cluster is.
+   */
+  WriteWindow(long capacityMin, long capacityMax) {
+    this.capacityMin = capacityMin;
+    this.capacityMax = capacityMax;
+    this.capacity = capacityMin;
+  }
+
+  /**
+   * Sets the capacity to the cost that the cluster completes in the target time, judging by one
+   * write, but to no more than twice the cost that this write has shown it can complete.
+   *
+   * @param load the cost in flight when the write started, including its own
+   * @param elapsedNanos the time that the write took
+   */
+  void adapt(long load, long elapsedNanos, long targetNanos) {
+    double factor = Math.min(2, (double) targetNanos / Math.max(1, elapsedNanos));
+    capacity = Math.clamp((long) (load * factor), capacityMin, capacityMax);
   }
 
   /** Acquires the cost of a write, unless the window is full or another write is waiting. */

@@ -76,6 +76,10 @@ final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest
     state = call.memory().newReservation(Use.STATE);
     call.onEnd(state::release);
     call.onReady(this::resume);
+    call.onMove(() -> {
+      loop.runTurns();
+      prepareToResume();
+    });
   }
 
   @Override
@@ -223,7 +227,14 @@ final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest
 
   @Override
   public void onReadFailure(Throwable failure) {
+    prepareToResume();
     call.fail(failure);
+  }
+
+  private void prepareToResume() {
+    if (sender.isIdle()) {
+      stream.prepareToResume();
+    }
   }
 
   private void resume() {

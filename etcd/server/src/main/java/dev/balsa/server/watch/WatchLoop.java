@@ -141,7 +141,8 @@ public final class WatchLoop {
     }
   }
 
-  private void runTurns() {
+  /** Advances the hub, and runs it for the time of one step. Do not call this from a sink. */
+  void runTurns() {
     advance();
     long stepStartNanos = System.nanoTime();
     do {

@@ -3,16 +3,25 @@ package dev.balsa.server.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.server.rpc.WriteWindow.Write;
+import dev.balsa.testing.Seeds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class WriteWindowTest {
+  private static final long SECOND = 1_000_000_000;
+  private static final long CAPACITY_MIN = 512 << 10;
+  private static final long CAPACITY_MAX = 4 << 20;
+
   private final WriteWindow window = new WriteWindow(100);
   private final List<Long> started = new ArrayList<>();
 
@@ -99,5 +108,73 @@ class WriteWindowTest {
     window.add("client", new Write("connection", () -> 100, stopped, started::add));
     assertThat(window.inFlight()).isZero();
     assertThat(window.waiting()).isZero();
+  }
+
+  /** A write in a simulated cluster. */
+  private record Sent(long cost, long load, long startNanos, long endNanos) {}
+
+  /** Writers that keep a window full, in front of a link that carries writes in order. */
+  private static final class Link {
+    final WriteWindow window = new WriteWindow(CAPACITY_MIN, CAPACITY_MAX);
+    final Queue<Sent> inFlight = new ArrayDeque<>();
+    final long cost;
+    final long roundTripNanos;
+    long nowNanos;
+    long freeNanos;
+    long slowestNanos;
+
+    Link(long cost, long roundTripNanos) {
+      this.cost = cost;
+      this.roundTripNanos = roundTripNanos;
+    }
+
+    /** Returns the bytes that complete in that time. */
+    long run(int seconds, long bytesPerSecond) {
+      long bytes = 0;
+      slowestNanos = 0;
+      for (long end = nowNanos + seconds * SECOND; nowNanos < end; bytes += cost) {
+        while (window.tryAcquire(cost)) {
+          freeNanos = Math.max(freeNanos, nowNanos) + cost * SECOND / bytesPerSecond;
+          inFlight.add(new Sent(cost, window.inFlight(), nowNanos, freeNanos + roundTripNanos));
+        }
+        Sent done = inFlight.remove();
+        nowNanos = Math.max(nowNanos, done.endNanos);
+        slowestNanos = Math.max(slowestNanos, nowNanos - done.startNanos);
+        window.adapt(done.load, nowNanos - done.startNanos, SECOND / 2);
+        window.release(done.cost);
+      }
+      return bytes;
+    }
+  }
+
+  static LongStream seeds() {
+    return Seeds.take(20);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void queueIsShortOnASlowLinkAndFillsAFastOneAlsoAfterAStall(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    Link link = new Link(random.nextLong(10_000, 200_000), random.nextLong(1, 150) * 1_000_000);
+    long slow = random.nextLong(200_000, 1_000_000);
+    long slowestAllowed = (2 * CAPACITY_MIN + link.cost) * SECOND / slow + link.roundTripNanos;
+    link.run(30, slow);
+    assertThat(link.slowestNanos).as("from the first burst on").isLessThan(slowestAllowed);
+
+    long fast = CAPACITY_MAX * SECOND / 2 / Math.max(link.roundTripNanos, SECOND / 20);
+    for (int stall = 0; stall < 2; stall++) {
+      link.nowNanos += 5 * SECOND;
+      link.run(2, fast);
+      assertThat(link.run(5, fast)).isGreaterThan(5 * fast * 9 / 10);
+    }
+
+    link.run(30, slow);
+    link.run(10, slow);
+    assertThat(link.slowestNanos).as("after the link has slowed").isLessThan(slowestAllowed);
+  }
+
+  @Test
+  void smallestWindowAdmitsAWriteOfAnySize() {
+    assertThat(new WriteWindow(CAPACITY_MIN, CAPACITY_MAX).tryAcquire(32 << 20)).isTrue();
   }
 }

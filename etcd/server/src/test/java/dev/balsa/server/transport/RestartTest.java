@@ -15,9 +15,11 @@ import dev.balsa.etcd.client.AdminRpc;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.health.HealthCheckRequest;
+import dev.balsa.etcd.rpc.CompactionRequest;
 import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
 import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
+import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.node.driver.Availability;
 import dev.balsa.server.GrpcTestServer;
 import dev.balsa.server.RawHttp;
@@ -32,6 +34,7 @@ import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import io.netty.handler.codec.http2.Http2Error;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -187,6 +190,26 @@ class RestartTest {
       client.await(frame -> frame.stream() == 1 && frame.isTrailers());
     } finally {
       closing.join();
+    }
+  }
+
+  @Test
+  @SystemTest
+  void quietWatchLearnsARevisionFromWhichItCanResume() throws IOException {
+    TestServer served = new TestServer();
+    try (RawHttp2 client = new RawHttp2(served)) {
+      try (GrpcTestServer port = new GrpcTestServer(served)) {
+        call(client, 1, "Watch/Watch", WATCH);
+        client.await(DATA, 1);
+        port.client.call(Rpc.PUT, GrpcTestServer.putRequest("a", 1));
+        port.client.call(Rpc.COMPACT, CompactionRequest.newBuilder().setRevision(2).build());
+      }
+      byte[] message = client.await(DATA, 1).payload().getBytes(ISO_8859_1);
+      WatchResponse progress =
+          WatchResponse.parseFrom(Arrays.copyOfRange(message, 5, message.length));
+      assertThat(progress.getHeader().getRevision()).isEqualTo(2);
+      assertThat(progress.getEventsList()).isEmpty();
+      client.await(frame -> frame.stream() == 1 && frame.isTrailers());
     }
   }
 }
