@@ -9,8 +9,17 @@ import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.log.Disk;
+import dev.balsa.log.DiskFullException;
+import dev.balsa.log.disk.FileDisk;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,6 +156,30 @@ class FullDiskTest {
       for (SmallDisk disk : disks) {
         disk.close();
       }
+    }
+  }
+
+  /** Writes and syncs of /proc/self/mem fail with errors whose text does not mention space. */
+  @Test
+  void writeThatFailsWithAnyTextMeansAFullDiskIfNoSpaceIsFree() throws IOException {
+    try (SmallDisk volume = SmallDisk.at(root.resolve("volume"), DISK_MEBIBYTES)) {
+      Files.createSymbolicLink(root.resolve("volume/failing"), Path.of("/proc/self/mem"));
+      Disk disk = FileDisk.at(root.resolve("volume"));
+      Disk.File file = disk.openForWriting("failing");
+      try (file) {
+        assertThatThrownBy(() -> file.write(0, ByteBuffer.allocate(1)))
+            .isExactlyInstanceOf(IOException.class);
+
+        volume.fill();
+        assertThatThrownBy(() -> file.write(0, ByteBuffer.allocate(1)))
+            .isInstanceOf(DiskFullException.class);
+        assertThatThrownBy(file::sync).isExactlyInstanceOf(IOException.class);
+      }
+      assertThatThrownBy(() -> file.write(0, ByteBuffer.allocate(1)))
+          .isInstanceOf(ClosedChannelException.class);
+      assertThatThrownBy(() -> disk.create("failing"))
+          .isInstanceOf(FileAlreadyExistsException.class);
+      assertThatThrownBy(() -> disk.create("absent/file")).isInstanceOf(NoSuchFileException.class);
     }
   }
 }

@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -28,6 +29,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>A thread must not be interrupted during file I/O, because that closes the underlying channel.
  */
 public final class FileDisk implements Disk {
+  /** A file system can reject a write while it still reports a few free blocks. */
+  private static final long FULL_FREE_BYTES_MAX = 1 << 20;
+
   private final Set<FileChannel> channels = ConcurrentHashMap.newKeySet();
   private final DescriptorReserve spare;
   private final Path directory;
@@ -144,7 +148,7 @@ public final class FileDisk implements Disk {
   }
 
   @Override
-  public long freeBytes() throws IOException {
+  public long freeBytes() {
     // Files.getFileStore fails in a chroot, where the mount table lacks the file system.
     java.io.File volume = directory.toFile();
     long usableBytes = volume.getUsableSpace();
@@ -170,14 +174,21 @@ public final class FileDisk implements Disk {
     return directory.resolve(name);
   }
 
-  /** Detects a full disk from the message, because Java does not expose errno. */
-  private static IOException translate(Path path, IOException e) {
+  /**
+   * Detects a full disk, although Java does not expose errno. The message may be in any language,
+   * so the free space counts too, unless the exception's class names another cause. Never use this
+   * for a failed sync, which may have lost data.
+   */
+  private IOException translate(Path path, IOException e) {
+    boolean isGeneric =
+        e.getClass() == IOException.class || e.getClass() == FileSystemException.class;
     String text = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
     boolean full =
         text.contains("no space left")
             || text.contains("quota exceeded")
             || text.contains("file too large")
-            || text.contains("not enough space");
+            || text.contains("not enough space")
+            || (isGeneric && freeBytes() <= FULL_FREE_BYTES_MAX);
     return full ? new DiskFullException(path + ": " + e.getMessage(), e) : e;
   }
 
