@@ -106,7 +106,7 @@ final class GrpcCall extends Call {
     } else if (method().type() == RpcMethod.Type.BIDI_STREAM) {
       started = true;
       setTimer(GrpcHeaders.NO_TIMEOUT);
-      server.methods.start(this, method().prototype());
+      execute(method().prototype());
     } else {
       setTimer(TimeUnit.MILLISECONDS.toNanos(server.settings.timeouts().responseTimeoutMillis()));
       stream.request();
@@ -171,6 +171,13 @@ final class GrpcCall extends Call {
       if (method().type() == RpcMethod.Type.SERVER_STREAM) {
         clearTimeout();
       }
+      execute(request);
+    }
+  }
+
+  /** Past the deadline, the timer ends the call, but only after the input at hand has been read. */
+  private void execute(Message request) {
+    if (System.nanoTime() - startNanos < clientTimeoutNanos) {
       server.methods.start(this, request);
     }
   }

@@ -156,6 +156,27 @@ class GrpcProtocolTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"0S", "0n", "1n"})
+  void doesNotExecuteARequestThatArrivesAfterItsDeadline(String timeout) throws IOException {
+    try (TestServer served = new TestServer();
+        RawHttp2 client = new RawHttp2(served)) {
+      byte[] headers = headers("/etcdserverpb.KV/Put", Map.of("grpc-timeout", timeout));
+      byte[] put =
+          RawHttp2.prefixed(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build());
+      // One write, so that the server reads the request before it runs any timer.
+      ByteArrayOutputStream frames = new ByteArrayOutputStream();
+      frames.writeBytes(RawHttp2.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 1, headers));
+      frames.writeBytes(RawHttp2.frame(RawHttp2.DATA, RawHttp2.END_STREAM, 1, put));
+      client.socket.getOutputStream().write(frames.toByteArray());
+      assertThat(client.await(RawHttp2.RST_STREAM, 1).number()).isEqualTo(Http2Error.CANCEL.code());
+
+      // The first write of a store has revision 2.
+      assertThat(served.post("/v3/kv/put", "{\"key\":\"Yg==\"}").body())
+          .contains("\"revision\":\"2\"");
+    }
+  }
+
   @Test
   @SystemTest
   void endsAReadAtItsDeadlineAfterItsTimeoutWasPostponed() throws IOException {
