@@ -364,6 +364,28 @@ class RejoiningTest {
   }
 
   @Test
+  void memberThatBecameSoleVoterKeepsItsData() throws Exception {
+    cluster = Clusters.of(2).observing(stableLeader).rejoining();
+    try (EmbeddedMember one = start(1);
+        EmbeddedMember two = start(2)) {
+      ThreeMembers.handOver(one, two);
+      one.removeMember(2);
+      one.map("m", String.class).put("a", "1");
+    }
+    try (RandomAccessFile file =
+        new RandomAccessFile(data(1).resolve("0000000001.segment").toFile(), "rw")) {
+      file.seek(200);
+      int octet = file.read();
+      file.seek(200);
+      file.write(octet ^ 1);
+    }
+    assertThatExceptionOfType(BalsaStartException.class)
+        .isThrownBy(() -> start(1).close())
+        .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.CORRUPT));
+    assertThat(data(1).resolve("lost-1")).doesNotExist();
+  }
+
+  @Test
   void rejoinsOnVolumeThatCannotHoldTwoCopies() throws Exception {
     cluster =
         cluster.settings(

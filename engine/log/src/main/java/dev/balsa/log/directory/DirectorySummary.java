@@ -112,6 +112,18 @@ public record DirectorySummary(
     return look.members().voters().stream().map(look::address).filter(a -> !a.isEmpty()).toList();
   }
 
+  /**
+   * Returns the voters of the latest configuration in the readable parts of a stopped member's log
+   * and snapshot, or an empty list if they contain none. The identity is not needed.
+   *
+   * @throws IOException if a file cannot be read
+   */
+  public static List<Long> recordedVoters(Path directory) throws IOException {
+    Listing log = new Listing(List.of());
+    LogScanner.of(directory).cat(log::add);
+    return log.configurations.getLast().configuration().voters();
+  }
+
   private static DirectorySummary summarize(IdentitySlot slot, Listing log, Instant lastWrite) {
     return new DirectorySummary(
         slot.identity(),

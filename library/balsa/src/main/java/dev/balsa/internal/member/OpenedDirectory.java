@@ -12,6 +12,8 @@ import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
+import dev.balsa.log.directory.DirectorySummary;
+import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.segments.SegmentedLog;
 import java.io.IOException;
@@ -30,7 +32,7 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
 
   /**
    * Opens the data directory. If the data is corrupt, outdated or missing and rejoining is enabled,
-   * moves it aside and starts empty.
+   * moves it aside and starts empty, unless the member is the only voter.
    *
    * @throws BalsaStartException if the directory cannot be used
    */
@@ -39,7 +41,7 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
       return open(cluster, member);
     } catch (BalsaStartException lost) {
       Path path = cluster.directory();
-      // A sole voter has no peer to recover its data from.
+      // A member that is listed alone has no address at which to ask for the data.
       if (path == null
           || !(cluster.part().rejoins() || reusesNumber(cluster, path, lost))
           || cluster.members().size() == 1
@@ -47,6 +49,17 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
         throw lost;
       }
       try {
+        // The list may be out of date, and peers that do not respond may only be restarting.
+        List<Long> voters = DirectorySummary.recordedVoters(path);
+        if (voters.size() == 1 && MemberId.isSameNumber(voters.getFirst(), member)) {
+          LOG.log(
+              Level.WARNING,
+              ("Member %s does not rejoin, because its data shows no other voter to copy from. "
+                      + "Restore a backup, or, if the cluster does have other voters, move %s away "
+                      + "and start the member again.")
+                  .formatted(member, path));
+          throw lost;
+        }
         Path previous = DataDirectory.setAside(path);
         LOG.log(
             Level.WARNING,
