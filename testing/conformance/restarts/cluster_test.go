@@ -135,19 +135,21 @@ func (c cluster) cutOff(t *testing.T, n *node) {
 }
 
 // stallDisk blocks the syncs of a member until the test ends.
-func (cluster) stallDisk(t *testing.T, n *node) {
+func (cluster) stallDisk(t *testing.T, n *node) { t.Cleanup(n.blockSyncs(t)) }
+
+func (n *node) blockSyncs(t *testing.T) (release func()) {
 	pid := strings.Fields(ip(t, "netns pids %s", n.Name))[0]
 	strace := exec.Command("strace", "-f", "-o", os.DevNull, "-p", pid,
 		"-e", "trace=fsync,fdatasync", "-e", "inject=fsync,fdatasync:delay_enter=600s")
 	output, err := strace.StderrPipe()
 	must(t, err)
 	must(t, strace.Start())
-	t.Cleanup(func() {
-		must(t, strace.Process.Signal(syscall.SIGKILL)) // releases the blocked threads
-		_ = strace.Wait()                               // reports the signal
-	})
 	line := make([]byte, 200)
 	if length, _ := output.Read(line); !strings.Contains(string(line[:length]), "attached") {
 		t.Fatalf("cannot trace %s: %s", n.Name, line[:length])
+	}
+	return func() {
+		must(t, strace.Process.Signal(syscall.SIGKILL)) // releases the blocked threads
+		_ = strace.Wait()                               // reports the signal
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.etcd.io/etcd/client/v3/concurrency"
 	"go.uber.org/zap"
 
 	"balsa/conformance/member"
@@ -50,25 +51,61 @@ var sicknesses = []sickness{
 	{"CutOff", cluster.cutOff},
 }
 
-// TestSickness prints one row of the table in docs/server/production.md for each sickness and role.
-func TestSickness(t *testing.T) {
-	for i, s := range sicknesses {
-		for j, role := range []string{"Follower", "Leader"} {
-			t.Run(s.name+"Of"+role, func(t *testing.T) {
-				t.Parallel()
-				t.Cleanup(func() {
-					fmt.Printf("RESULT %s %s\n", map[bool]string{false: "passed", true: "failed"}[t.Failed()], t.Name())
-				})
-				observe(t, startSmallCluster(t, 10+2*i+j), s, role == "Leader")
-			})
+// A slowdown breaks no member, and is over when inflict returns. The client knows only the given member.
+type slowdown struct {
+	name    string
+	leader  bool
+	inflict func(cluster, *testing.T, *node, *clientv3.Client)
+}
+
+var slowdowns = []slowdown{
+	{"ShortStallOfFollower", false, func(_ cluster, t *testing.T, n *node, client *clientv3.Client) {
+		cluster{n}.stallRepeatedly(t, client, 1, 3500*time.Millisecond)
+	}},
+	{"SlowLinkOfLeader", true, cluster.overloadLink},
+	{"StallsOfAllDisks", true, func(c cluster, t *testing.T, n *node, client *clientv3.Client) {
+		c.stallRepeatedly(t, client, 6, 3*time.Second)
+		// Whether that costs the lease depends on when the client happens to reconnect.
+		if strings.Contains(n.Log(), "is unavailable") {
+			t.Error("the member sent its clients away")
 		}
+	}},
+}
+
+// TestSickness prints one row of the tables in docs/server/production.md for each sickness and role, and for each slowdown.
+func TestSickness(t *testing.T) {
+	network := 10
+	row := func(name string, env []string, test func(*testing.T, cluster)) {
+		own := network
+		network++
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			t.Cleanup(func() {
+				fmt.Printf("RESULT %s %s\n", map[bool]string{false: "passed", true: "failed"}[t.Failed()], t.Name())
+			})
+			test(t, startSmallCluster(t, own, env))
+		})
+	}
+	frequentSnapshots := []string{"BALSA_SNAPSHOT_EVERY=2MiB", "BALSA_SNAPSHOT_KEPT=1MiB"}
+	for _, s := range sicknesses {
+		for _, role := range []string{"Follower", "Leader"} {
+			row(s.name+"Of"+role, frequentSnapshots, func(t *testing.T, c cluster) { observe(t, c, s, role == "Leader") })
+		}
+	}
+	for _, s := range slowdowns {
+		row(s.name, nil, func(t *testing.T, c cluster) {
+			n := c.find(t, s.leader)
+			client, survivors := startWaiting(t, n)
+			s.inflict(c, t, n, client)
+			fmt.Printf("SUMMARY %-26s %s\n", s.name, survivors(c))
+		})
 	}
 }
 
 var starting sync.Mutex
 
-// startSmallCluster starts members with small disks and frequent snapshots. A start would disturb other tests if they all did it at once.
-func startSmallCluster(t *testing.T, network int) cluster {
+// startSmallCluster starts members with small disks. A start would disturb other tests if they all did it at once.
+func startSmallCluster(t *testing.T, network int, env []string) cluster {
 	starting.Lock()
 	defer starting.Unlock()
 	c := newCluster(t, network, 3)
@@ -76,21 +113,84 @@ func startSmallCluster(t *testing.T, network int) cluster {
 		data := filepath.Join(n.Dir, "data")
 		must(t, errors.Join(os.Mkdir(data, 0o700), syscall.Mount("tmpfs", data, "tmpfs", 0, "size=400m,mode=700")))
 		t.Cleanup(func() { must(t, syscall.Unmount(data, syscall.MNT_DETACH)) })
-		n.Env = []string{"BALSA_SNAPSHOT_EVERY=2MiB", "BALSA_SNAPSHOT_KEPT=1MiB", "BALSA_SNAPSHOT_FREE_MIN=0"}
+		n.Env = append([]string{"BALSA_SNAPSHOT_FREE_MIN=0"}, env...)
 		n.start()
 	}
 	c.awaitHealthy()
 	return c
 }
 
-// observe sends requests to all members while one is sick. A lease and a watch start at that member.
-func observe(t *testing.T, c cluster, s sickness, leader bool) {
-	n := c.find(t, leader)
-	// A client with a password would log in to reopen its watch, and etcd's gives up if that meets an election.
-	client, err := clientv3.New(clientv3.Config{Endpoints: []string{n.ClientURL}, Logger: zap.NewNop()})
+// connectAnonymously returns a client without a password. With one, it would log in to reopen a watch, and etcd's gives up if that
+// meets an election.
+func (c cluster) connectAnonymously(t *testing.T) *clientv3.Client {
+	client, err := clientv3.New(clientv3.Config{Endpoints: c.endpoints(), Logger: zap.NewNop()})
 	must(t, err)
 	t.Cleanup(func() { client.Close() })
+	return client
+}
+
+// startWaiting returns a client of one member that keeps a lease, watches a quiet key and waits for a lock. The member has applied a
+// later compaction. The function ends both waits through the given members, and requires and describes that all three have survived.
+func startWaiting(t *testing.T, n *node) (*clientv3.Client, func(cluster) string) {
+	client := cluster{n}.connectAnonymously(t)
 	lease := keepAlive(t, client, 10)
+	session, err := concurrency.NewSession(client, concurrency.WithLease(lease.id))
+	must(t, err)
+	_, err = client.Put(t.Context(), "lock/holder", "")
+	must(t, err)
+	locked, notified := make(chan error, 1), make(chan error, 1)
+	go func() { locked <- concurrency.NewMutex(session, "lock").Lock(t.Context()) }()
+	go func() {
+		for response := range client.Watch(t.Context(), "quiet") {
+			if !response.IsProgressNotify() {
+				notified <- response.Err()
+				return
+			}
+		}
+		notified <- errors.New("the client closed it")
+	}()
+	member.Await(t, "both watches to catch up", func() bool {
+		text := metrics(n)
+		return strings.Contains(text, "_mvcc_watcher_total 2\n") && strings.Contains(text, "_mvcc_slow_watcher_total 0\n")
+	})
+	var put *clientv3.PutResponse
+	for range 3 {
+		put, err = client.Put(t.Context(), "other", "")
+		must(t, err)
+	}
+	_, err = client.Compact(t.Context(), put.Header.Revision, clientv3.WithCompactPhysical())
+	must(t, err)
+
+	return client, func(healthy cluster) string {
+		holder := healthy.connectAnonymously(t)
+		member.Await(t, "the release of the lock", func() bool {
+			ctx, cancel := context.WithTimeout(t.Context(), deadline)
+			defer cancel()
+			_, err := holder.Txn(ctx).Then(clientv3.OpDelete("lock/holder"), clientv3.OpPut("quiet", "")).Commit()
+			return err == nil
+		})
+		outcome := func(what string, result chan error) string {
+			select {
+			case err := <-result:
+				if err == nil {
+					return "kept"
+				}
+				t.Errorf("%s failed: %v", what, err)
+				return "lost"
+			case <-time.After(observation):
+				t.Errorf("%s still waits", what)
+				return "stalls"
+			}
+		}
+		return fmt.Sprintf("quiet watch: %s, lock: %s, lease kept: %t",
+			outcome("the quiet watch", notified), outcome("the lock", locked), !lease.lost.Load())
+	}
+}
+
+// observe sends requests to all members while one is sick. A lease, two watches and a wait for a lock start at that member.
+func observe(t *testing.T, c cluster, s sickness, leader bool) {
+	n := c.find(t, leader)
+	client, survivors := startWaiting(t, n)
 	var watched, written atomic.Int64
 	events := client.Watch(t.Context(), "key", clientv3.WithCreatedNotify())
 	must(t, new(<-events).Err())
@@ -150,8 +250,8 @@ func observe(t *testing.T, c cluster, s sickness, leader bool) {
 		recovery = sent
 	}
 	resumed := last > 0 && watched.Load() >= last
-	fmt.Printf("SUMMARY %-26s last failure after %4.1f s, %3d of %d failed, relapses after %v, lease kept: %t, watch resumed: %t\n",
-		filepath.Base(t.Name()), recovery.Seconds(), len(failures), count, calms, !lease.lost.Load(), resumed)
+	fmt.Printf("SUMMARY %-26s last failure after %4.1f s, %3d of %d failed, relapses after %v, watch resumed: %t, %s\n",
+		filepath.Base(t.Name()), recovery.Seconds(), len(failures), count, calms, resumed, survivors(c.without(n)))
 	if s.name == "LargePacketLoss" {
 		// The member passes its test whenever it has no clients, so it returns and relapses.
 		if len(failures) > count/6 || (len(calms) > 1 && calms[len(calms)-1] <= calms[0]) {
@@ -218,9 +318,66 @@ func (c cluster) leaveBehind(t *testing.T, n *node) {
 	client := c.without(n).connect(t)
 	n.Signal(syscall.SIGSTOP)
 	write(t, client, 64, func() bool { return false })
-	shape := exec.Command("tc", "qdisc", "add", "dev", n.Name, "root", "tbf", "rate", "8mbit", "burst", "32kb", "latency", "20ms")
-	must(t, shape.Run())
+	limit(t, "qdisc add dev "+n.Name, "8mbit", "20ms")
 	n.Signal(syscall.SIGCONT)
+}
+
+// limit completes a command of tc with a limit on the rate at which a device sends, and on the time that a packet may wait.
+func limit(t *testing.T, command, rate, latency string) {
+	must(t, exec.Command("tc", strings.Fields(command+" root tbf rate "+rate+" burst 32kb latency "+latency)...).Run())
+}
+
+// startWriters writes values of the given size until stop is called. The writes may fail.
+func startWriters(t *testing.T, client *clientv3.Client, writers, size int) (stop func()) {
+	ctx, stop := context.WithCancel(t.Context())
+	var written atomic.Int64
+	for i := range writers {
+		go func() {
+			for ; ctx.Err() == nil && written.Load() < 100<<20; time.Sleep(50 * time.Millisecond) { // more could fill the disks
+				if _, err := client.Put(ctx, "load"+strconv.Itoa(i), strings.Repeat("x", size)); err == nil {
+					written.Add(int64(size))
+				}
+			}
+		}()
+	}
+	return stop
+}
+
+// stallRepeatedly blocks the syncs of these members at the same time, while the client writes.
+func (c cluster) stallRepeatedly(t *testing.T, client *clientv3.Client, times int, length time.Duration) {
+	defer startWriters(t, client, 1, largeValue)()
+	for range times {
+		var releases []func()
+		for _, n := range c {
+			releases = append(releases, n.blockSyncs(t))
+		}
+		time.Sleep(length)
+		for _, release := range releases {
+			release()
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
+}
+
+// overloadLink writes more than the leader can send, and requires that a bystander can still read from every member.
+func (c cluster) overloadLink(t *testing.T, leader *node, bystander *clientv3.Client) {
+	bystander.SetEndpoints(c.endpoints()...)
+	// A short queue would drop packets. TCP then divides the link unevenly, and one follower falls behind whatever the leader admits.
+	limit(t, "-n "+leader.Name+" qdisc add dev eth0", "16mbit", "400ms")
+	defer startWriters(t, c.connectAnonymously(t), 120, 100_000)()
+	var slowest time.Duration
+	count, failures := 0, 0
+	for start := time.Now(); time.Since(start) < 2*observation; time.Sleep(200 * time.Millisecond) {
+		sent := time.Now()
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second) // as etcdctl does
+		if _, err := bystander.Get(ctx, "key"); err != nil {
+			failures++
+			t.Errorf("the read at %.1f s failed: %v", sent.Sub(start).Seconds(), err)
+		}
+		cancel()
+		count, slowest = count+1, max(slowest, time.Since(sent))
+	}
+	fmt.Printf("SUMMARY %-26s %d of %d reads failed, the slowest took %.1f s\n", filepath.Base(t.Name()), failures, count, slowest.Seconds())
 }
 
 func metrics(n *node) string {
