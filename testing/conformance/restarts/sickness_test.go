@@ -62,7 +62,13 @@ var slowdowns = []slowdown{
 	{"ShortStallOfFollower", false, func(_ cluster, t *testing.T, n *node, client *clientv3.Client) {
 		cluster{n}.stallRepeatedly(t, client, 1, 3500*time.Millisecond)
 	}},
-	{"SlowLinkOfLeader", true, cluster.overloadLink},
+	{"SlowLinkOfLeader", true, func(c cluster, t *testing.T, n *node, client *clientv3.Client) {
+		if failures := c.overloadLink(t, n, client, "400ms"); failures > 0 {
+			t.Errorf("%d reads failed", failures)
+		}
+	}},
+	// A short queue drops packets. TCP then divides the link unevenly, so one follower can fall behind and fail reads: a known fault.
+	{"SlowLossyLinkOfLeader", true, func(c cluster, t *testing.T, n *node, client *clientv3.Client) { c.overloadLink(t, n, client, "20ms") }},
 	{"StallsOfAllDisks", true, func(c cluster, t *testing.T, n *node, client *clientv3.Client) {
 		c.stallRepeatedly(t, client, 6, 3*time.Second)
 		// Whether that costs the lease depends on when the client happens to reconnect.
@@ -359,11 +365,10 @@ func (c cluster) stallRepeatedly(t *testing.T, client *clientv3.Client, times in
 	}
 }
 
-// overloadLink writes more than the leader can send, and requires that a bystander can still read from every member.
-func (c cluster) overloadLink(t *testing.T, leader *node, bystander *clientv3.Client) {
+// overloadLink writes more than the leader can send, and returns how many reads of a bystander fail.
+func (c cluster) overloadLink(t *testing.T, leader *node, bystander *clientv3.Client, queue string) int {
 	bystander.SetEndpoints(c.endpoints()...)
-	// A short queue would drop packets. TCP then divides the link unevenly, and one follower falls behind whatever the leader admits.
-	limit(t, "-n "+leader.Name+" qdisc add dev eth0", "16mbit", "400ms")
+	limit(t, "-n "+leader.Name+" qdisc add dev eth0", "16mbit", queue)
 	defer startWriters(t, c.connectAnonymously(t), 120, 100_000)()
 	var slowest time.Duration
 	count, failures := 0, 0
@@ -372,12 +377,13 @@ func (c cluster) overloadLink(t *testing.T, leader *node, bystander *clientv3.Cl
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second) // as etcdctl does
 		if _, err := bystander.Get(ctx, "key"); err != nil {
 			failures++
-			t.Errorf("the read at %.1f s failed: %v", sent.Sub(start).Seconds(), err)
+			t.Logf("the read at %.1f s failed: %v", sent.Sub(start).Seconds(), err)
 		}
 		cancel()
 		count, slowest = count+1, max(slowest, time.Since(sent))
 	}
 	fmt.Printf("SUMMARY %-26s %d of %d reads failed, the slowest took %.1f s\n", filepath.Base(t.Name()), failures, count, slowest.Seconds())
+	return failures
 }
 
 func metrics(n *node) string {
