@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.balsa.cli.Fixture;
 import dev.balsa.cli.Run;
 import dev.balsa.cli.output.Failure;
+import dev.balsa.server.ExitCode;
 import dev.balsa.server.Server;
 import dev.balsa.testing.Ports;
+import dev.balsa.testing.Sources;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,8 +18,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServerExitCodesTest {
   @TempDir Path directory;
@@ -86,11 +91,41 @@ class ServerExitCodesTest {
     }
   }
 
-  @Test
-  void nonLocalAddressExitsWith2() throws IOException {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--listen-peer-urls=http://192.0.2.1:7000",
+        "--listen-peer-urls=http://127.0.0.1:0,http://192.0.2.1:7000",
+        "--listen-client-urls=http://192.0.2.1:7000",
+        "--listen-metrics-urls=http://192.0.2.1:7000"
+      })
+  void addressThatIsNotUpYetExitsWith2AndSystemdTriesAgain(String flag) throws IOException {
     List<String> options = Fixture.options(directory.resolve("data"), Ports.reserve(2));
-    Run run = etcd(options, "--listen-peer-urls=http://192.0.2.1:7000");
+    Run run = etcd(options, flag);
     assertThat(run.code()).as(run.err()).isEqualTo(2);
-    assertThat(run.err()).contains("192.0.2.1:7000", "balsa faq an-address-cannot-be-used");
+    assertThat(run.err())
+        .contains("192.0.2.1:7000", "not a local address", "balsa faq an-address-cannot-be-used");
+    assertThat(codesThatPreventARestart()).doesNotContain(ExitCode.of(run.code()));
+  }
+
+  @Test
+  void onlyUnusableDataPreventsARestart() throws IOException {
+    assertThat(codesThatPreventARestart())
+        .containsExactly(
+            ExitCode.CORRUPT,
+            ExitCode.WRONG_IDENTITY,
+            ExitCode.RETIRED,
+            ExitCode.DIVERGED,
+            ExitCode.UNSUPPORTED_FORMAT);
+  }
+
+  private static List<ExitCode> codesThatPreventARestart() throws IOException {
+    String key = "RestartPreventExitStatus=";
+    return Files.readAllLines(Sources.root().resolve("packaging/debian/balsa-etcd.service"))
+        .stream()
+        .filter(line -> line.startsWith(key))
+        .flatMap(line -> Stream.of(line.substring(key.length()).split(" ")))
+        .map(code -> ExitCode.of(Integer.parseInt(code)))
+        .toList();
   }
 }

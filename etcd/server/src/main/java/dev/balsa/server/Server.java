@@ -7,12 +7,13 @@ import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.net.tcp.AddressInUseException;
+import dev.balsa.net.tcp.BindFailure;
 import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.ServerConfig.Listener;
 import dev.balsa.server.ServerConfig.Serves;
-import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.events.CommandText;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.limits.DescriptorLimit;
@@ -20,8 +21,8 @@ import dev.balsa.server.rpc.ServedMember;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
+import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -147,29 +148,25 @@ public final class Server implements AutoCloseable {
     } catch (UncheckedIOException e) {
       throw e.getCause() instanceof CertificateFilesException
           ? e
-          : cannotListen("clients", listener.address(), e);
+          : cannotListen("clients", BindFailure.of(listener.address(), rootMessage(e)));
     }
   }
 
   private void listenForPeers(InetSocketAddress address) {
     try {
       member.transport().listen(address);
-    } catch (IOException e) {
-      throw cannotListen("peers", address, e);
+    } catch (BindException e) {
+      throw cannotListen("peers", e);
     }
   }
 
-  private BalsaStartException cannotListen(String users, SocketAddress address, Exception e) {
-    String where =
-        address instanceof InetSocketAddress tcp
-            ? new MemberUrl(false, tcp.getHostString(), tcp.getPort()).address()
-            : address.toString();
+  private BalsaStartException cannotListen(String users, BindException failure) {
     return new BalsaStartException(
-        BalsaStartException.Kind.ADDRESS_IN_USE,
-        ("Member %d cannot listen for %s on %s: %s."
-                + " Choose another address, or stop the process that uses it.")
-            .formatted(config.member(), users, where, rootMessage(e)),
-        e);
+        failure instanceof AddressInUseException
+            ? BalsaStartException.Kind.ADDRESS_IN_USE
+            : BalsaStartException.Kind.ADDRESS_UNUSABLE,
+        "Member %d cannot serve %s: %s.".formatted(config.member(), users, failure.getMessage()),
+        failure);
   }
 
   /** Returns the running member. */

@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -79,7 +78,7 @@ final class Acceptor {
                 });
     var bound = bootstrap.bind(address).awaitUninterruptibly();
     if (!bound.isSuccess()) {
-      throw bindException(address, WireFormatException.text(bound.cause()));
+      throw BindFailure.of(address, WireFormatException.text(bound.cause()));
     }
     listening.add(bound.channel());
     bound
@@ -164,30 +163,6 @@ final class Acceptor {
             inbound.connection().resume();
           });
         });
-  }
-
-  private static BindException bindException(InetSocketAddress address, String cause) {
-    String where = address.getAddress().getHostAddress() + ":" + address.getPort();
-    if (!isLocal(address.getAddress())) {
-      return new BindException(
-          "cannot listen on " + where + ": not a local address; use one that 'ip address' lists");
-    }
-    // Java does not expose errno.
-    if (cause.contains("in use")) {
-      return new AddressInUseException(
-          "another process is listening on "
-              + where
-              + "; stop it (ss -ltnp shows the process) or use a different address");
-    }
-    return new BindException("cannot listen on " + where + ": " + cause);
-  }
-
-  private static boolean isLocal(InetAddress address) {
-    try (ServerSocket anyPort = new ServerSocket(0, 1, address)) {
-      return anyPort.isBound();
-    } catch (IOException e) {
-      return !(e instanceof BindException);
-    }
   }
 
   void opened(Inbound inbound) {
