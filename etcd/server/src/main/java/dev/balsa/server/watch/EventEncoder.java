@@ -11,6 +11,7 @@ import dev.balsa.kv.watch.WatchRequest.Option;
 import dev.balsa.kv.watch.WatchResponse.Events;
 import dev.balsa.server.encoding.JsonParts;
 import dev.balsa.server.rpc.Protos;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -33,7 +34,10 @@ final class EventEncoder {
   private static final ByteString COMMA = ByteString.copyFromUtf8(",");
   private static final ByteString JSON_TAIL = ByteString.copyFromUtf8("]}}\n");
 
-  private record Encoded(List<Change> changes, ByteString header, ByteString events) {}
+  /** The header and the events of one revision. */
+  private record Revision(ByteString header, ByteString events) {}
+
+  private record Encoded(List<Change> changes, List<Revision> revisions) {}
 
   private final boolean json;
   private final LongFunction<ResponseHeader> headers;
@@ -46,28 +50,43 @@ final class EventEncoder {
     this.headers = headers;
   }
 
-  /** Returns the start of a message, through the given events. */
-  ByteString start(Events events, boolean fragment) {
-    Encoded encoded = encode(events);
-    long id = events.watchId();
-    ByteString fields =
-        json
-            ? ByteString.copyFromUtf8(
-                (id == 0 ? "" : ",\"watch_id\":\"" + id + "\"")
-                    + (fragment ? ",\"fragment\":true" : "")
-                    + ",\"events\":[")
-            : WatchResponse.newBuilder()
-                .setWatchId(id)
-                .setFragment(fragment)
-                .build()
-                .toByteString();
-    return encoded.header.concat(fields).concat(encoded.events);
+  /**
+   * Returns one message for each revision. etcd does that for a watcher that keeps up, so programs
+   * read only the first event of a message.
+   */
+  List<ByteString> messages(Events events) {
+    ByteString fields = fields(events.watchId(), events.partial());
+    return encode(events).revisions.stream()
+        .map(each -> each.header.concat(fields).concat(each.events).concat(tail()))
+        .toList();
+  }
+
+  /** Returns the start of a message that is written in parts, through the given events. */
+  ByteString start(Events events) {
+    ByteString header = encode(events).revisions.getLast().header;
+    return header.concat(fields(events.watchId(), false)).concat(joined(events));
+  }
+
+  private ByteString fields(long id, boolean fragment) {
+    return json
+        ? ByteString.copyFromUtf8(
+            (id == 0 ? "" : ",\"watch_id\":\"" + id + "\"")
+                + (fragment ? ",\"fragment\":true" : "")
+                + ",\"events\":[")
+        : WatchResponse.newBuilder().setWatchId(id).setFragment(fragment).build().toByteString();
   }
 
   /** Returns further events of a message. */
   ByteString continuation(Events events) {
-    ByteString more = encode(events).events;
+    ByteString more = joined(events);
     return json && !more.isEmpty() ? COMMA.concat(more) : more;
+  }
+
+  private ByteString joined(Events events) {
+    return encode(events).revisions.stream()
+        .map(Revision::events)
+        .reduce((first, next) -> first.concat(json ? COMMA.concat(next) : next))
+        .orElseThrow();
   }
 
   /** Returns the end of a message. */
@@ -81,13 +100,13 @@ final class EventEncoder {
     withPrevious = null;
   }
 
-  /** Returns an upper bound on the size of a message with the given events, in bytes. */
+  /** Returns an upper bound on the size of the messages with the given events, in bytes. */
   long sizeBytesMax(Events events) {
     Encoded cached = cached(events);
     if (cached != null) {
-      return HEAD_BYTES + (long) cached.events.size();
+      return cached.revisions.stream().mapToLong(each -> HEAD_BYTES + each.events.size()).sum();
     }
-    long bytes = HEAD_BYTES;
+    long bytes = (long) HEAD_BYTES * byRevision(events).size();
     for (Change change : events.changes()) {
       KeyValue before = events.prevKv(change);
       bytes += sizeBytesMax(change, change.after());
@@ -121,8 +140,12 @@ final class EventEncoder {
   private Encoded encode(Events events) {
     Encoded encoded = cached(events);
     if (encoded == null) {
-      ResponseHeader header = headers.apply(events.revision());
-      encoded = json ? json(header, events) : protobuf(header, events);
+      List<Revision> revisions = new ArrayList<>();
+      for (Events part : byRevision(events)) {
+        ResponseHeader header = headers.apply(part.revision());
+        revisions.add(json ? json(header, part) : protobuf(header, part));
+      }
+      encoded = new Encoded(events.changes(), revisions);
       if (events.request().has(Option.PREV_KV)) {
         withPrevious = encoded;
       } else {
@@ -132,18 +155,33 @@ final class EventEncoder {
     return encoded;
   }
 
+  /** Splits events at their revisions. The empty last part of a revision is not split. */
+  private static List<Events> byRevision(Events events) {
+    List<Change> changes = events.changes();
+    List<Events> parts = new ArrayList<>();
+    int from = 0;
+    for (int to = 1; to <= changes.size(); to++) {
+      long revision = changes.get(from).revision();
+      if (to == changes.size() || changes.get(to).revision() != revision) {
+        List<Change> ofRevision = changes.subList(from, to);
+        parts.add(new Events(events.watchId(), revision, ofRevision, events.request(), false));
+        from = to;
+      }
+    }
+    return parts.isEmpty() ? List.of(events) : parts;
+  }
+
   /** Relies on protobuf merging concatenated messages. */
-  private static Encoded protobuf(ResponseHeader header, Events events) {
+  private static Revision protobuf(ResponseHeader header, Events events) {
     WatchResponse.Builder message = WatchResponse.newBuilder();
     events.changes().forEach(change -> message.addEvents(event(events, change)));
-    return new Encoded(
-        events.changes(),
+    return new Revision(
         WatchResponse.newBuilder().setHeader(header).build().toByteString(),
         message.build().toByteString());
   }
 
   /** Avoids the generic printer, whose reflection would occupy the event loop much longer. */
-  private static Encoded json(ResponseHeader header, Events events) {
+  private static Revision json(ResponseHeader header, Events events) {
     StringBuilder text = new StringBuilder();
     for (Change change : events.changes()) {
       Event event = event(events, change);
@@ -155,8 +193,7 @@ final class EventEncoder {
       }
       text.append('}');
     }
-    return new Encoded(
-        events.changes(),
+    return new Revision(
         ByteString.copyFromUtf8("{\"result\":{\"header\":" + JsonParts.print(header)),
         ByteString.copyFromUtf8(text.toString()));
   }

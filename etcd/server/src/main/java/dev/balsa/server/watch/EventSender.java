@@ -6,7 +6,9 @@ import dev.balsa.kv.watch.WatchResponse.Events;
 import dev.balsa.server.rpc.Call;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.util.concurrent.Future;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * Writes the events of one {@code Watch} call, holding one batch at a time. The parts of a large
@@ -117,7 +119,7 @@ final class EventSender {
     }
     if (isWhole(events) || events.request().has(Option.FRAGMENT)) {
       phase = events.partial() ? Phase.BETWEEN_FRAGMENTS : Phase.BETWEEN_REVISIONS;
-      sendMessage(encoder.start(events, events.partial()).concat(encoder.tail()));
+      sendMessages(encoder.messages(events));
     } else {
       sendPart(events);
     }
@@ -134,20 +136,26 @@ final class EventSender {
     return events.partial() ? Result.NOTHING : Result.RESEND;
   }
 
-  private void sendMessage(ByteString message) {
+  private void sendMessages(List<ByteString> messages) {
     if (call.isJson()) {
-      write(message);
-    } else if (message.size() > QUEUED_BYTES_MAX) {
-      write(lengthPrefix(message.size()).concat(message));
+      // Clients take each HTTP chunk or WebSocket frame for one message.
+      for (ByteString message : messages.subList(0, messages.size() - 1)) {
+        var unused = sendPiece(message); // completes before the last one
+      }
+      write(messages.getLast());
+    } else if (messages.stream().mapToLong(ByteString::size).sum() > QUEUED_BYTES_MAX) {
+      write(
+          ByteString.copyFrom(
+              messages.stream().map(each -> lengthPrefix(each.size()).concat(each)).toList()));
     } else {
-      call.sendEncoded(message);
+      messages.forEach(call::sendEncoded);
       permit.release();
     }
   }
 
   private void sendPart(Events events) {
     boolean first = isAtStart();
-    ByteString piece = first ? encoder.start(events, false) : encoder.continuation(events);
+    ByteString piece = first ? encoder.start(events) : encoder.continuation(events);
     phase = events.partial() ? Phase.WITHIN_MESSAGE : Phase.BETWEEN_REVISIONS;
     if (!call.isJson()) {
       remainingBytes -= encoder.continuation(events).size();
@@ -174,11 +182,8 @@ final class EventSender {
       return;
     }
     writing = true;
-
-    ByteBuf piece = ByteBufAllocator.DEFAULT.directBuffer(bytes.size(), bytes.size());
-    bytes.copyTo(piece.nioBuffer(0, bytes.size()));
     permit.awaitClient(true);
-    call.sendPiece(piece.writerIndex(bytes.size()))
+    sendPiece(bytes)
         .addListener(written -> {
           permit.awaitClient(false);
           permit.release();
@@ -187,6 +192,12 @@ final class EventSender {
             call.executor().execute(() -> call.run(resume));
           }
         });
+  }
+
+  private Future<Void> sendPiece(ByteString bytes) {
+    ByteBuf piece = ByteBufAllocator.DEFAULT.directBuffer(bytes.size(), bytes.size());
+    bytes.copyTo(piece.nioBuffer(0, bytes.size()));
+    return call.sendPiece(piece.writerIndex(bytes.size()));
   }
 
   /**

@@ -41,6 +41,11 @@ final class EtcdComparisonTest {
   }
 
   @Test
+  void watcherThatKeepsUpReceivesTheSameMessagesAsOnEtcd() throws Exception {
+    compare((servers, random) -> WatchPair.compareMessages(servers, random));
+  }
+
+  @Test
   void agedClusterMatchesEtcd() throws Exception {
     Path snapshot = AgedCluster.snapshot(directory);
     try (LocalCluster etcd = LocalCluster.create(1, etcdCommand(), directory);

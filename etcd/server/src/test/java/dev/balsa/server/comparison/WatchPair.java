@@ -5,9 +5,14 @@ import dev.balsa.etcd.client.BlockingStream;
 import dev.balsa.server.TextClient;
 import dev.balsa.server.TextClient.Response;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Function;
 
-/** The same watcher on both servers. The grouping of events into messages is not compared. */
+/**
+ * The same watcher on both servers. Only {@link #compareMessages} compares the grouping of events
+ * into messages, because etcd's grouping for a lagging watcher depends on its timers.
+ */
 final class WatchPair {
   private static final String METHOD = "Watch/Watch";
 
@@ -66,6 +71,34 @@ final class WatchPair {
       if (compare(this::events).get("canceled").isEmpty()) {
         compare(
             stream -> send(stream, "cancel_request{watch_id:" + created.number("watch_id") + "}"));
+      }
+    }
+  }
+
+  /**
+   * Compares whole messages of a watcher that keeps up with bursts of concurrent writes. The writes
+   * of a burst are equal, so their order does not matter.
+   */
+  static void compareMessages(Comparison servers, RandomRequests random) {
+    var clients = servers.clients(Comparison.ANONYMOUS);
+    String create = "create_request{key:'a' range_end:'c' prev_kv:true}";
+    try (var etcd = clients.etcd().open(METHOD, TextClient.request(METHOD, create));
+        var balsa = clients.balsa().open(METHOD, TextClient.request(METHOD, create))) {
+      int messages = 1;
+      for (int burst = 0; burst < 20; burst++) {
+        String txn =
+            "success{request_put{key:'a'}}" + random.maybe(50, "success{request_put{key:'b'}}");
+        int writes = 2 + random.below(30);
+        try (ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
+          for (int i = 0; i < writes; i++) {
+            writers.execute(() -> clients.etcd().call("KV/Txn", txn));
+            writers.execute(() -> clients.balsa().call("KV/Txn", txn));
+          }
+        }
+        for (messages += writes; messages > 0; messages--) {
+          servers.compare(
+              Comparison.ANONYMOUS, METHOD, create, TextClient.next(etcd), TextClient.next(balsa));
+        }
       }
     }
   }

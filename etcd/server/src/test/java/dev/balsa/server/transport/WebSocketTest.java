@@ -69,6 +69,22 @@ class WebSocketTest {
   }
 
   @Test
+  void sendsEachRevisionOfABatchAsOneMessage() {
+    for (int put = 0; put < 3; put++) {
+      served.post("/v3/kv/put", "{\"key\":\"YQ==\"}");
+    }
+    try (RawHttp socket = open(served)) {
+      send(socket, FINAL | TEXT, "{\"create_request\":{\"key\":\"YQ==\",\"start_revision\":1}}");
+      receive(socket);
+      for (int version = 1; version <= 3; version++) {
+        assertThat(receive(socket).text())
+            .containsOnlyOnce("mod_revision")
+            .contains("\"version\":\"" + version + "\"");
+      }
+    }
+  }
+
+  @Test
   void sendsFragmentsIfAResponseDoesNotFitInTheBudget() {
     try (TestServer small = new TestServer(TestSettings.SERVER.withMemoryBytes(2 << 20));
         RawHttp socket = open(small)) {
