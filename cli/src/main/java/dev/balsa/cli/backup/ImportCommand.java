@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Creates a member of a new cluster from etcd's data.",
-      "Preserves keys, leases, users and roles. As in a restore, the revision is "
+      "Preserves keys, leases, users and roles. By default, the revision is "
           + "bumped and the history is compacted. Run it for each member, with the same data "
           + "and the same member list."
     },
@@ -67,14 +67,6 @@ public final class ImportCommand implements Callable<Integer> {
       description =
           "Skip the SHA-256 check. Required if FILE is the member/snap/db file of a stopped etcd.")
   private boolean skipsDigest;
-
-  @Option(
-      names = "--keep-revisions",
-      description =
-          "Preserve etcd's history and revision. Use only with the member/snap/db file of a"
-              + " permanently stopped etcd; otherwise watchers can miss "
-              + "writes.")
-  private boolean keepsRevisions;
 
   @Option(
       names = "--from",
@@ -113,9 +105,10 @@ public final class ImportCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "specify either a snapshot file or a cluster with --from; --follow requires " + "--from");
     }
-    if (keepsRevisions && file == null) {
+    RestoreRequest request = target.request();
+    if (request.keepsRevision() && file == null) {
       throw new IllegalArgumentException(
-          "--keep-revisions requires the file of a stopped etcd; a running cluster can "
+          "--revision-offset 0 requires the file of a stopped etcd; a running cluster can "
               + "still advance its revision");
     }
     if (file != null && StrictFiles.isDirectory(file)) {
@@ -124,15 +117,7 @@ public final class ImportCommand implements Callable<Integer> {
     }
     Check.range("--idle", idleSeconds, 1, 3600);
     NewMember member = target.member();
-    if (keepsRevisions && !skipsDigest) {
-      report(
-          "Warning: a snapshot comes from a running cluster, which may have assigned later"
-              + " revisions. Their watchers would miss writes; if in doubt, import again without"
-              + " --keep-revisions.");
-    }
-    EtcdImport.Result result =
-        target.importStore(
-            this::read, keepsRevisions ? new RestoreRequest(0) : new RestoreRequest());
+    EtcdImport.Result result = target.importStore(this::read, request);
     StoreView view = result.store().view();
     PrintWriter out = spec.commandLine().getOut();
     if (json) {

@@ -4,6 +4,7 @@ import dev.balsa.Member;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.server.FlagSettings;
 import dev.balsa.cli.server.InitialCluster;
+import dev.balsa.core.Check;
 import dev.balsa.internal.backup.FormerClusterRunningException;
 import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.internal.backup.Salvage;
@@ -32,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -90,6 +92,14 @@ final class NewMemberArguments {
               + " for an embedded member).")
   private @Nullable String clusterName;
 
+  @Option(
+      names = "--revision-offset",
+      paramLabel = "AMOUNT",
+      description =
+          "Start at exactly the data's revision plus this amount, to keep revisions small. 0 keeps"
+              + " the history. Unsafe if a client has seen a higher revision.")
+  private @Nullable Long revisionOffset;
+
   /** The lowest revision at which the cluster can start, once the member has been created. */
   private long startRevisionMin;
 
@@ -99,6 +109,15 @@ final class NewMemberArguments {
     member.requireEmpty();
     DirectoryLayout.requireNotMisplaced(memberDirectory(), directory);
     return member;
+  }
+
+  /** Returns how to raise the revision, according to {@code --revision-offset}. */
+  RestoreRequest request() {
+    if (revisionOffset == null) {
+      return new RestoreRequest();
+    }
+    Check.range("--revision-offset", revisionOffset, 0, RestoreRequest.REVISION_BUMP_MAX);
+    return new RestoreRequest(OptionalLong.of(revisionOffset), /* isExact= */ true);
   }
 
   /** Returns the value of {@code --data-dir}. */
@@ -116,7 +135,12 @@ final class NewMemberArguments {
     Instant now = Instant.now();
     StartingPoint start = NewCluster.lowestStart(source, now);
     startRevisionMin = start.revision();
-    start.warning(now).ifPresent(text -> spec.commandLine().getErr().println("Warning: " + text));
+    start.warning(now).ifPresent(this::warn);
+    if (revisionOffset != null) {
+      warn(
+          "if any cluster has passed the data's revision plus --revision-offset, watchers can miss"
+              + " writes and fencing tokens can repeat. See docs/server/backup.md");
+    }
     try {
       NewCluster.createMember(source, cluster(), number(), force);
     } catch (FormerClusterRunningException e) {
@@ -153,13 +177,17 @@ final class NewMemberArguments {
       for (String warning :
           ExceededLimits.warnings(
               result.store().view(), defaultLimits(), request.keepsRevision())) {
-        spec.commandLine().getErr().println("Warning: with the default settings, " + warning + ".");
+        warn("with the default settings, " + warning + ".");
       }
       create(
           new NewCluster.Imported(target, result.store(), result.term(), request),
           /* force= */ false);
       return result;
     }
+  }
+
+  private void warn(String text) {
+    spec.commandLine().getErr().println("Warning: " + text);
   }
 
   /** Returns the limits that the member has with the default settings and enough heap. */

@@ -34,8 +34,8 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Creates a member of a new cluster from a backup.",
-      "Run it for each member, with the same backup and the same member list. The "
-          + "revision is bumped past all earlier revisions and the history is compacted, "
+      "Run it for each member, with the same backup and the same member list. By default, "
+          + "the revision is bumped past all earlier revisions and the history is compacted, "
           + "which forces every watcher to resynchronize."
     },
     footer = {
@@ -167,8 +167,16 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private RestoreRequest request() {
+    RestoreRequest request = target.request();
+    if (request.keepsRevision() && (salvages || toIndex != null)) {
+      throw new IllegalArgumentException(
+          "--salvage and --to-index can drop writes, so --revision-offset must be above 0");
+    }
     if (revisionBump == null) {
-      return new RestoreRequest();
+      return request;
+    }
+    if (request.isExact()) {
+      throw new IllegalArgumentException("specify either --bump-revision or --revision-offset");
     }
     Check.range("--bump-revision", revisionBump, 1, RestoreRequest.REVISION_BUMP_MAX);
     return new RestoreRequest(revisionBump);

@@ -132,6 +132,34 @@ class BackupCommandsTest {
 
   @Test
   @SystemTest
+  void everySourceStartsAtItsRevisionPlusTheOffset() throws IOException {
+    String offset = "--revision-offset=1000";
+    try (Fixture member = Fixture.start(directory.resolve("data"))) {
+      member.run("set", "k", "at revision 2");
+      String address = "127.0.0.1:" + member.ports.get(1);
+      done("backup", path("backup"), "--data-dir", path("data"));
+      done("snapshot", "save", path("file"), "--endpoints=" + address);
+      assertThat(Run.of("import", "--from", address, offset, "--data-dir", path("live")).err())
+          .contains("watchers can miss writes");
+    }
+    done("restore", path("backup"), offset, "--data-dir", path("restored"));
+    done("restore", path("backup"), "--salvage", offset, "--data-dir", path("salvaged"));
+    done("restore", path("backup"), "--revision-offset=0", "--data-dir", path("kept"));
+    assertThat(done("import", path("file"), offset, "--data-dir", path("imported")))
+        .contains("will start at revision 1002 ");
+    for (String name : List.of("live", "restored", "salvaged", "kept", "imported")) {
+      try (Fixture member = Fixture.start(directory.resolve(name))) {
+        member.run("set", "k", "new");
+        JsonNode pair = JsonMapper.shared().readTree(member.run("get", "k", "--json").out());
+        assertThat(pair.get("modRevision").asLong())
+            .as(name)
+            .isEqualTo(name.equals("kept") ? 3 : 1003);
+      }
+    }
+  }
+
+  @Test
+  @SystemTest
   void restoreUndoesWriteAndImportBumpsRevision() throws IOException {
     long last;
     try (Fixture member = Fixture.start(directory.resolve("data"))) {
@@ -275,7 +303,17 @@ class BackupCommandsTest {
     Files.createDirectories(directory.resolve("used/member/snap"));
     rejected(ExitCode.USAGE, "new or empty directory", "import", text, "--data-dir", path("used"));
     rejected(ExitCode.USAGE, "--follow requires --from", "import", text, "--follow", target);
-    rejected(ExitCode.USAGE, "stopped etcd", "import", "--from=h:1", "--keep-revisions", target);
+    String keep = "--revision-offset=0";
+    rejected(ExitCode.USAGE, "stopped etcd", "import", "--from=h:1", keep, target);
+    rejected(ExitCode.USAGE, "above 0", "restore", path(""), "--salvage", keep, target);
+    rejected(ExitCode.USAGE, "above 0", "restore", path(""), "--to-index=1", keep, target);
+    rejected(ExitCode.USAGE, "either", "restore", text, "--bump-revision=1", keep, target);
+    for (long amount : List.of(-1L, RestoreRequest.REVISION_BUMP_MAX + 1, Long.MAX_VALUE)) {
+      for (String command : List.of("import", "restore")) {
+        rejected(
+            ExitCode.USAGE, "must be from 0", command, text, "--revision-offset=" + amount, target);
+      }
+    }
     rejected(ExitCode.USAGE, "--id and --members", "restore", text, "--id", "1", target);
     rejected(ExitCode.USAGE, "No log found", "backup", path("new"), "--data-dir", path(""));
     rejected(

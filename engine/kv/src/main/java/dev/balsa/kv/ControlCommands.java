@@ -116,8 +116,10 @@ final class ControlCommands {
     if (request.revisionBump().orElse(0) > 0) {
       draft.skipRevisions(request.revisionBump().getAsLong());
     }
+    // An exact bump leaves nothing for the first term to add.
+    RestoreRequest pending = request.isExact() ? new RestoreRequest(0) : request;
     draft.control(
-        draft.control().withAuth(before.auth().at(Long.MAX_VALUE)).withRestoring(request));
+        draft.control().withAuth(before.auth().at(Long.MAX_VALUE)).withRestoring(pending));
     before.alarms().forEach(alarm -> draft.control(draft.control().withAlarm(alarm, false)));
     for (long id : before.members().keys()) {
       draft.control(draft.control().withMember(new MemberAttributes(id, "", List.of(), List.of())));

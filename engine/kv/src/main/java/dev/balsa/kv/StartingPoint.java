@@ -24,7 +24,9 @@ public record StartingPoint(long revision, long term) {
     long first = Math.max(term, now.toEpochMilli());
     long bumped = revision + request.revisionBump().orElse(0);
     return new StartingPoint(
-        request.keepsRevision() ? revision : Math.max(bumped, RestoreRequest.revisionAt(first)),
+        request.isExact() || request.keepsRevision()
+            ? bumped
+            : Math.max(bumped, RestoreRequest.revisionAt(first)),
         first);
   }
 

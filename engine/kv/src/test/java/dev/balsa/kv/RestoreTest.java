@@ -22,6 +22,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -61,6 +63,32 @@ class RestoreTest {
     apply(new RestoreRequest(bump));
     startTerm(store, 7);
     assertThat(store.revision()).isEqualTo(revision);
+  }
+
+  @Test
+  void exactBumpIgnoresTheClockAndCompactsUnlessItIsZero() throws IOException {
+    Random random = new Random(1);
+    Bytes key = Bytes.utf8("k");
+    for (int i = 0; i < 200; i++) {
+      apply(PutRequest.of(key, key));
+      long amount = random.nextLong(RestoreRequest.REVISION_BUMP_MAX) >> random.nextInt(64);
+      long revision = store.revision() + amount;
+      long compacted = amount == 0 ? store.view().compactRevision() : revision;
+      long term = EPOCH + random.nextLong(-1L << 40, 1L << 46);
+      RestoreRequest request = new RestoreRequest(OptionalLong.of(amount), /* isExact= */ true);
+      assertThat(StartingPoint.lowest(store.revision(), term, request, Instant.EPOCH).revision())
+          .isEqualTo(revision);
+      apply(request);
+      ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+      store.view().writeTo(snapshot);
+      Store copy = new Store();
+      copy.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+      for (Store each : List.of(store, copy)) {
+        startTerm(each, term);
+        assertThat(each.revision()).isEqualTo(revision);
+        assertThat(each.view().compactRevision()).isEqualTo(compacted);
+      }
+    }
   }
 
   @Test

@@ -24,6 +24,7 @@ import dev.balsa.kv.responses.RevisionResponse;
 import dev.balsa.kv.responses.TickResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -40,6 +41,7 @@ public final class ControlCodec {
   private static final int QUOTA = 8;
   private static final int RESTORE = 20;
   private static final int RESTORE_WITH_BUMP = 21;
+  private static final int RESTORE_WITH_EXACT_BUMP = 22;
   private static final int AUTH = 40;
 
   private ControlCodec() {}
@@ -54,11 +56,10 @@ public final class ControlCodec {
       case AuthRequest auth -> AuthCodec.writeRequest(auth, out.octet(AUTH));
       case TickRequest tick ->
           out.octet(TICK).varint(tick.fromMillis()).varint(tick.elapsedMillis());
-      case RestoreRequest restore ->
-          restore
-              .revisionBump()
-              .ifPresentOrElse(
-                  bump -> out.octet(RESTORE_WITH_BUMP).varint(bump), () -> out.octet(RESTORE));
+      case RestoreRequest(OptionalLong bump, boolean isExact) -> {
+        int type = isExact ? RESTORE_WITH_EXACT_BUMP : RESTORE_WITH_BUMP;
+        bump.ifPresentOrElse(amount -> out.octet(type).varint(amount), () -> out.octet(RESTORE));
+      }
       case QuotaRequest quota ->
           out.octet(QUOTA)
               .varint(quota.member())
@@ -100,12 +101,12 @@ public final class ControlCodec {
               in.varint("memberId"),
               RequestCodec.constant(in, Alarm.Type.values()));
       case RESTORE -> new RestoreRequest();
-      case RESTORE_WITH_BUMP -> {
+      case RESTORE_WITH_BUMP, RESTORE_WITH_EXACT_BUMP -> {
         long bump = in.varint("revisionBump");
         if (bump < 0 || bump > RestoreRequest.REVISION_BUMP_MAX) {
           throw in.malformed("has the revision bump " + bump);
         }
-        yield new RestoreRequest(bump);
+        yield new RestoreRequest(OptionalLong.of(bump), type == RESTORE_WITH_EXACT_BUMP);
       }
       case QUOTA ->
           new QuotaRequest(

@@ -13,8 +13,9 @@ import java.util.OptionalLong;
  * @param revisionBump the least amount to add to the revision, at most {@value #REVISION_BUMP_MAX}.
  *     The revision is raised like the auth revision if that adds more, or if the amount is empty. 0
  *     keeps the revision and the history
+ * @param isExact whether to add no more than the amount, which must then be present
  */
-public record RestoreRequest(OptionalLong revisionBump) implements ControlRequest {
+public record RestoreRequest(OptionalLong revisionBump, boolean isExact) implements ControlRequest {
   /** The largest explicit bump, which is a tenth of the numbers with up to 14 digits. */
   public static final long REVISION_BUMP_MAX = 10_000_000_000_000L;
 
@@ -37,12 +38,12 @@ public record RestoreRequest(OptionalLong revisionBump) implements ControlReques
 
   /** Creates a request that derives the revision from the clock. */
   public RestoreRequest() {
-    this(OptionalLong.empty());
+    this(OptionalLong.empty(), /* isExact= */ false);
   }
 
   /** Creates a request that adds at least an amount to the revision, or keeps it if that is 0. */
   public RestoreRequest(long revisionBump) {
-    this(OptionalLong.of(revisionBump));
+    this(OptionalLong.of(revisionBump), /* isExact= */ false);
   }
 
   /** Returns whether the revision and the history stay as they are. */
