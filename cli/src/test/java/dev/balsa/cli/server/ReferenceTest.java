@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Generates the tables in docs/reference from the code, and fails if a page is out of date. */
 final class ReferenceTest {
   private static final String MARKER = "<!-- ReferenceTest generates the rest of this page. -->\n";
-  private static final String EXPECTED_FAILURE_LINE = "|#.*|  .+|(difference|internal|bug): .+";
+  private static final String SECTION_MARKER =
+      "<!-- ReferenceTest generates the rest of this section. -->\n";
+  private static final String EXPECTED_FAILURE_LINE =
+      "|#.*|  .+|(breaking|difference|internal|bug): .+";
   private static final Pattern METRIC =
       Pattern.compile("(?m)^# HELP (\\S+) (.*)\\n# TYPE \\S+ (\\w+)");
 
@@ -47,12 +51,16 @@ final class ReferenceTest {
   @Test
   void differencesFromEtcd() throws IOException {
     StringBuilder lists = new StringBuilder();
+    StringBuilder breaking = new StringBuilder();
     Set<String> listed = new HashSet<>();
     Path expected = Sources.root().resolve("testing/conformance/expected");
     try (Stream<Path> files = Files.list(expected)) {
       for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
         List<String> lines = Files.readAllLines(file);
         assertThat(lines).as("%s", file).allMatch(line -> line.matches(EXPECTED_FAILURE_LINE));
+        lines.stream()
+            .filter(line -> line.startsWith("breaking: ") && listed.add(line))
+            .forEach(line -> breaking.append(line.replaceFirst("breaking:", "-") + "\n"));
         String items =
             lines.stream()
                 .filter(line -> line.matches("(difference|bug): .*") && listed.add(line))
@@ -65,6 +73,9 @@ final class ReferenceTest {
         }
       }
     }
+    assertThat(listed.stream().map(line -> line.substring(line.indexOf(':'))))
+        .doesNotHaveDuplicates();
+    check("../server/differences.md", SECTION_MARKER, "\n## ", "\n" + breaking);
     check("../server/differences.md", lists.toString());
   }
 
@@ -125,10 +136,19 @@ final class ReferenceTest {
   }
 
   private static void check(String name, String generated) throws IOException {
+    check(name, MARKER, "\\z", generated);
+  }
+
+  /** Checks the text between a marker and the next match of the regular expression {@code end}. */
+  private static void check(String name, String marker, String end, String generated)
+      throws IOException {
     Path page = Sources.root().resolve("docs/reference").resolve(name);
     String text = Files.readString(page);
-    assertThat(text).contains(MARKER);
-    String expected = text.substring(0, text.indexOf(MARKER)) + MARKER + generated;
+    assertThat(text).contains(marker);
+    String expected =
+        text.replaceFirst(
+            "(?s)" + Pattern.quote(marker) + ".*?(?=" + end + ")",
+            Matcher.quoteReplacement(marker + generated));
     if (Boolean.getBoolean("balsa.update")) {
       Files.writeString(page, expected);
     }
