@@ -4,13 +4,45 @@ groups:
   - name: balsa
     rules:
       - alert: BalsaNoLeader
-        expr: max by (job) (balsa_leads) == 0
+        expr: max by (job) (balsa_leads) == 0 or max by (job) (up{job="balsa"}) == 0 or absent(up{job="balsa"})
         for: 15s
         labels:
           severity: critical
         annotations:
-          summary: The cluster has no leader, so clients cannot write.
-          action: "Run 'balsa explain' to see which members are missing."
+          summary: The cluster has no leader, or all members are down, so clients cannot write.
+          action: "Run 'balsa explain' to see which members are missing. If none responds, check their logs and exit codes."
+      - alert: BalsaWritesStalled
+        expr: balsa_leads == 1 and balsa_last_index > balsa_applied_index and idelta(balsa_applied_index[5m]) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The leader at {{ $labels.instance }} completes no writes."
+          action: "Run 'balsa explain' on it, and check the members' disks."
+      - alert: BalsaWritesRejected
+        expr: max by (job) (balsa_store_alarms) > 0
+        for: 15s
+        labels:
+          severity: critical
+        annotations:
+          summary: The store is full, or a client has raised an alarm, so writes are rejected.
+          action: "Run 'balsa explain' for the cause and the remedy; see 'balsa faq the-store-is-full'."
+      - alert: BalsaMemberUnhealthy
+        expr: balsa_unavailable == 1 or balsa_knows_leader == 0 or balsa_apply_paused == 1 or balsa_snapshot_failing == 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The member at {{ $labels.instance }} cannot serve its clients, or cannot save its state."
+          action: "Run 'balsa explain' on that member."
+      - alert: BalsaMemberIsLearner
+        expr: etcd_server_is_learner == 1
+        for: 1h
+        labels:
+          severity: info
+        annotations:
+          summary: "The member at {{ $labels.instance }} has been a learner for an hour, so it does not vote."
+          action: "Run 'balsa member promote', or silence this alert if it should remain a learner."
       - alert: BalsaMemberDown
         expr: up{job="balsa"} == 0 or balsa_up == 0
         for: 1m
@@ -41,7 +73,7 @@ groups:
           severity: warning
         annotations:
           summary: "The store at {{ $labels.instance }} has used {{ $value | humanize1024 }}B, over 80% of its quota."
-          action: "Delete keys and then run 'etcdctl compact', or raise --quota-backend-bytes on every member; see 'balsa faq the-store-is-full'."
+          action: "Delete keys and then run 'etcdctl compact'. For a larger quota, the member's log says whether to raise --quota-backend-bytes or to enlarge a volume; either needs a restart."
       - alert: BalsaPeerUnreachable
         expr: balsa_peer_connected == 0
         for: 2m

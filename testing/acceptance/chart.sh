@@ -93,7 +93,7 @@ check_rendering() {
 monitors_own_series() {
   k get prometheusrule/balsa configmap/balsa-dashboard -o json |
     jq -r '.items[] | .spec // (.data[] | fromjson) | .. | .expr? // empty' >expressions &&
-    [ "$(grep -c 'job="shop/balsa"' expressions)" -ge 20 ] && ! grep -P 'balsa_[a-z_]++(?!\{job="shop/balsa"\})|job="balsa"' expressions
+    [ "$(grep -c 'job="shop/balsa"' expressions)" -ge 20 ] && ! grep -P '(balsa|etcd)_[a-z_]++(?!\{job="shop/balsa"\})|job="balsa"' expressions
 }
 
 check_installation() {

@@ -1,5 +1,6 @@
-{{- /* The rules and the dashboard expect one cluster, so each metric gets a selector for this release. */}}
-{{- $metric := `\bbalsa_[a-z_]+` }}
+{{- /* The rules and the dashboard expect one cluster, so each metric gets a selector for this release.
+The dashboard joins its other metrics with balsa_up. */}}
+{{- $metric := `\b(balsa|etcd)_[a-z_]+` }}
 {{- $job := include "balsa.job" . }}
 {{- if .Values.monitoring.podMonitor.enabled }}
 ---

@@ -193,12 +193,12 @@ final class NewMemberArguments {
   /** Returns the limits that the member has with the default settings and enough heap. */
   private StoreLimits defaultLimits() throws IOException {
     StoreLimits limits = StoreLimits.DEFAULT;
-    long quotaBytes =
-        Math.min(
-            limits.storeBytesMax(), MemberSettings.quotaBytesMax(Volume.of(memberDirectory())));
-    return id != null
-        ? limits.withStoreBytesMax(quotaBytes)
-        : FlagSettings.defaultStoreLimits(quotaBytes);
+    long volumeQuotaBytes = MemberSettings.quotaBytesMax(Volume.of(memberDirectory()));
+    long quotaBytes = Math.min(limits.storeBytesMax(), volumeQuotaBytes);
+    return (id != null
+            ? limits.withStoreBytesMax(quotaBytes)
+            : FlagSettings.defaultStoreLimits(quotaBytes))
+        .withVolumeQuotaBytes(volumeQuotaBytes);
   }
 
   private MemberConfig cluster() {

@@ -46,7 +46,8 @@ public final class FlagSettings {
     MemberSettings base = MemberSettings.DEFAULT.withCommandBytes(entryBytes(flags));
     StoreLimits store = base.store().withCommandBytesMax(requestBytes(flags));
     long heapBytes = Runtime.getRuntime().maxMemory();
-    long quotaBytes = quotaBytes(flags, MemberAssembly.volume(flags.memberDirectory()));
+    Volume volume = MemberAssembly.volume(flags.memberDirectory());
+    long quotaBytes = quotaBytes(flags, volume);
     return base.withConsensus(
             base.consensus().withTimes(election, heartbeat).withPriority(priority))
         .withNode(
@@ -63,6 +64,7 @@ public final class FlagSettings {
                 .withValueBytesMax(store.commandBytesMax())
                 .withTxnOpsMax((int) flags.clamped(Flag.MAX_TXN_OPS, 1, StoreLimits.TXN_OPS_MAX))
                 .withStoreBytesMax(quotaBytes)
+                .withVolumeQuotaBytes(MemberSettings.quotaBytesMax(volume))
                 .withVisitedKeysMax(scannedKeys(flags))
                 .withHistoryBytesMax(StoreLimits.HISTORY_UNLIMITED)
                 .withMemoryQuotaBytes(memoryQuotaBytes(flags, heapBytes)));

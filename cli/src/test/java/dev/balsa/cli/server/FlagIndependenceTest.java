@@ -177,7 +177,8 @@ class FlagIndependenceTest {
         fields("member", MemberSettings.DEFAULT),
         fields("member", FlagSettings.member(flags)),
         "electionTimeoutMillis=1000 heartbeatMillis=100 requestTimeoutMillis=7000 compaction"
-            + " keyBytesMax historyBytesMax storeBytesMax memoryQuotaBytes memoryBytes");
+            + " keyBytesMax historyBytesMax storeBytesMax volumeQuotaBytes memoryQuotaBytes"
+            + " memoryBytes");
     assertEffects(
         "the server's defaults",
         fields("server", ServerSettings.DEFAULT),

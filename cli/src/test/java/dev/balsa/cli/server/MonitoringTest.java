@@ -176,6 +176,7 @@ class MonitoringTest {
     a.start().ready();
     alarm(AlarmRequest.AlarmAction.ACTIVATE, type);
     assertThat(explain()).contains("raised the " + type + " alarm", "etcdctl alarm disarm");
+    assertThat(metric("balsa_store_alarms")).isOne();
     alarm(AlarmRequest.AlarmAction.DEACTIVATE, type);
     assertThat(explain()).doesNotContain("alarm");
     assertThat(a.http("GET /health")).contains(" 200 ");
@@ -192,7 +193,8 @@ class MonitoringTest {
             })
         .hasMessageContaining("database space exceeded");
     assertThat(a.http("GET /health")).contains("ALARM NOSPACE");
-    assertThat(explain()).contains("quota of 10000 bytes", "etcdctl compact");
+    assertThat(explain()).contains("quota of 10000 bytes", "etcdctl compact", "configured quota");
+    assertThat(metric("balsa_store_alarms")).isOne();
     RangeDeletion.deleteRange(a.grpc(), ByteString.copyFromUtf8("k"), ByteString.copyFromUtf8("l"));
     assertThat(a.http("GET /health")).contains("ALARM NOSPACE");
     a.grpc()
@@ -204,6 +206,7 @@ class MonitoringTest {
             TIMEOUT);
     assertThat(a.http("GET /health")).contains(" 200 ");
     assertThat(explain()).contains("NOSPACE", "next write").doesNotContain("etcdctl compact");
+    assertThat(metric("balsa_store_alarms")).isZero();
     a.put("k", "v");
     assertThat(explain()).doesNotContain("NOSPACE");
   }

@@ -24,7 +24,9 @@ public final class ExceededLimits {
         "the size of the store in bytes",
         keepsHistory ? view.sizeBytes() : view.liveBytes(),
         limits.storeBytesMax(),
-        "puts will fail; raise --quota-backend-bytes, and enlarge the volume if necessary");
+        limits.storeBytesMax() == limits.volumeQuotaBytes()
+            ? "puts will fail; enlarge the volume, which caps the quota, before the member starts"
+            : "puts will fail; raise --quota-backend-bytes, and enlarge the volume if necessary");
     exceeded.checkPairs(view, limits);
     exceeded.checkLeases(view.leases(), limits.memoryQuotaBytes());
     exceeded.check(

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A member's limits for client requests, checked by the member that receives a request. Members may
- * have different limits. The last five affect how a command is applied, so they are included in the
- * command.
+ * have different limits. The quota and the last four affect how a command is applied, so they are
+ * included in the command.
  *
  * @param keyBytesMax the maximum length of a key, prefix or range end. 1 byte to 64 MiB; the
  *     default is 64 KiB
@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *     (see {@link dev.balsa.kv.requests.KeyValue#chargedBytes}) is rejected. The cluster uses the
  *     smallest quota of its members; see {@link StoreView#quotaBytes()}. 0 to 2^50; the default is
  *     8 GiB
+ * @param volumeQuotaBytes the largest quota that the member's volume could hold when it started.
+ *     Not enforced; it tells whether the volume caps the quota. 0 to 2^50; the default is 2^50
  * @param responseBytesMax the maximum size of a response that every member encodes, as measured by
  *     {@link dev.balsa.kv.requests.KeyValue#sizeBytes}. A command that exceeds it is rejected
  *     entirely, unless it has a {@linkplain Store#waiters waiter}. 0 to 16 MiB; the default is 4
@@ -50,6 +52,7 @@ public record StoreLimits(
     int commandBytesMax,
     int txnOpsMax,
     long storeBytesMax,
+    long volumeQuotaBytes,
     int responseBytesMax,
     long visitedKeysMax,
     long historyBytesMax,
@@ -87,6 +90,7 @@ public record StoreLimits(
           /* commandBytesMax= */ 1536 * KIB,
           /* txnOpsMax= */ 128,
           /* storeBytesMax= */ 8192L * MIB,
+          /* volumeQuotaBytes= */ STORE_BYTES_MAX,
           /* responseBytesMax= */ 4 * MIB,
           /* visitedKeysMax= */ 15_000_000,
           /* historyBytesMax= */ 64L * MIB,
@@ -103,6 +107,7 @@ public record StoreLimits(
     Check.range("commandBytesMax", commandBytesMax, COMMAND_BYTES_MIN, 64 * MIB);
     Check.range("txnOpsMax", txnOpsMax, 1, TXN_OPS_MAX);
     Check.range("storeBytesMax", storeBytesMax, 0, STORE_BYTES_MAX);
+    Check.range("volumeQuotaBytes", volumeQuotaBytes, 0, STORE_BYTES_MAX);
     Check.range("responseBytesMax", responseBytesMax, 0, RESPONSE_BYTES_MAX);
     Check.range("visitedKeysMax", visitedKeysMax, 1, 1L << 31);
     Check.range("historyBytesMax", historyBytesMax, 0, 1L << 50);

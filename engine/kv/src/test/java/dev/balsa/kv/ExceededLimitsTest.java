@@ -38,7 +38,7 @@ class ExceededLimitsTest {
 
   @Test
   void reportsEachExceededLimit() {
-    StoreLimits limits = new StoreLimits(1, 101, 101, 1, 1000, 0, 2, 0, 1024);
+    StoreLimits limits = new StoreLimits(1, 101, 101, 1, 1000, 1L << 40, 0, 2, 0, 1024);
     assertThat(ExceededLimits.warnings(view, limits, false))
         .satisfiesExactly(
             line -> assertThat(line).contains("store in bytes is " + view.liveBytes()),
@@ -52,7 +52,7 @@ class ExceededLimitsTest {
 
   @Test
   void reportsNothingAtTheLimits() {
-    StoreLimits limits = new StoreLimits(2, 102, 102, 1, 1 << 30, 0, 3, 0, 1 << 28);
+    StoreLimits limits = new StoreLimits(2, 102, 102, 1, 1 << 30, 1L << 40, 0, 3, 0, 1 << 28);
     assertThat(ExceededLimits.warnings(view, limits, true)).isEmpty();
   }
 

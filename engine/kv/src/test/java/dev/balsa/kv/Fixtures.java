@@ -69,6 +69,7 @@ public final class Fixtures {
         1 << 20,
         128,
         1 << 30,
+        StoreLimits.STORE_BYTES_MAX,
         responseBytesMax,
         visitedKeysMax,
         1 << 26,

@@ -66,10 +66,13 @@ class OperateTest {
           List.of(
               "packaging/prometheus/balsa-rules.yaml", "packaging/grafana/balsa-dashboard.json")) {
         Matcher name =
-            Pattern.compile("\\bbalsa_[a-z_]+").matcher(Files.readString(root.resolve(file)));
+            Pattern.compile("\\b(balsa|etcd)_[a-z_]+")
+                .matcher(Files.readString(root.resolve(file)));
         int names = 0;
         while (name.find()) {
-          assertThat(metrics).as(file).contains("# TYPE " + name.group() + " ");
+          assertThat(metrics)
+              .as(file)
+              .contains("# TYPE " + name.group().replace("_bucket", "") + " ");
           names++;
         }
         assertThat(names).as(file).isGreaterThan(10);

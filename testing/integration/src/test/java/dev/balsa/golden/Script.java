@@ -31,7 +31,16 @@ final class Script {
 
   static StoreLimits limits(int responseBytesMax, long visitedKeysMax) {
     return new StoreLimits(
-        1024, 1024, 4096, 128, 1 << 24, responseBytesMax, visitedKeysMax, 1 << 22, 1 << 23);
+        1024,
+        1024,
+        4096,
+        128,
+        1 << 24,
+        1 << 24,
+        responseBytesMax,
+        visitedKeysMax,
+        1 << 22,
+        1 << 23);
   }
 
   void startTerm() {

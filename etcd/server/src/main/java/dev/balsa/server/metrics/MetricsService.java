@@ -105,6 +105,18 @@ public final class MetricsService {
       String name = "balsa_" + gauge.name().toLowerCase(Locale.ROOT);
       out.gauge(name, gauge.description(), gauge.read(status, view, member.limits()));
     }
+    out.gauge(
+        "balsa_store_alarms",
+        "Number of alarms whose cause persists, so that writes are rejected.",
+        view.alarms().stream().filter(alarm -> !view.isResolved(alarm, member.limits())).count());
+    out.gauge(
+        "balsa_unavailable",
+        "1 while the member sends its clients to other members.",
+        bool(member.node().availability().problem() != null));
+    out.gauge(
+        "balsa_snapshot_failing",
+        "1 while an embedded state machine cannot be saved.",
+        bool(member.snapshotProblem().get().isPresent()));
     out.metric(MemberGauge.buildInfo(status.levels().build()));
     MemberGauge.tableMetrics(member.node(), member.store().cache()).forEach(out::metric);
     out.counter(

@@ -1,6 +1,7 @@
 package dev.balsa.server.metrics;
 
 import com.google.protobuf.Message;
+import dev.balsa.internal.member.MemberHealth;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.LogRateLimiter;
@@ -66,7 +67,10 @@ public final class WarningLog implements Interceptor, AutoCloseable {
     warnings.failedProposals(store.failedProposals());
     warnings.peers(List.copyOf(member.links().get()));
     StoreView view = member.store().view();
-    warnings.quota(view.sizeBytes(), view.quotaBytes(member.limits()));
+    warnings.quota(
+        view.sizeBytes(),
+        view.quotaBytes(member.limits()),
+        MemberHealth.quotaAdvice(view, member.limits()));
     if (rounds++ % ROUNDS_PER_FULL_READING == 0) {
       warnings.openFiles(DescriptorLimit.open(), DescriptorLimit.max());
       Stream.concat(

@@ -109,11 +109,11 @@ final class Warnings {
     }
   }
 
-  void quota(long usedBytes, long quotaBytes) {
+  void quota(long usedBytes, long quotaBytes, String advice) {
     usage(
         usedBytes,
         quotaBytes,
-        "the store uses %d%% of its quota; compact, delete keys, or raise --quota-backend-bytes");
+        "the store uses %d%% of its quota; compact, delete keys, or " + advice);
   }
 
   void openFiles(long open, long max) {

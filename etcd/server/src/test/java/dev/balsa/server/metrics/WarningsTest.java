@@ -60,7 +60,7 @@ class WarningsTest {
     Runnable read =
         () -> {
           warnings.durations(timings.logSyncs(), timings.applies(), 0);
-          warnings.quota(85, 100);
+          warnings.quota(85, 100, "grow");
           peer(State.WAITING, -1);
         };
     Rounds.Round<List<Long>> incident =
@@ -99,8 +99,9 @@ class WarningsTest {
 
   @Test
   void limitsAndExpiryAreAnnounced() {
-    assertThat(at(0, () -> warnings.quota(79, 100))).isEmpty();
-    assertThat(at(1, () -> warnings.quota(85, 100))).contains("85% of its quota");
+    assertThat(at(0, () -> warnings.quota(79, 100, "grow"))).isEmpty();
+    assertThat(at(1, () -> warnings.quota(85, 100, "grow")))
+        .contains("85% of its quota", "or grow");
     assertThat(at(2, () -> warnings.openFiles(900, 1000))).contains("90% of the file");
     Instant until = Instant.parse("2030-01-01T00:00:00Z");
     X509Certificate ca = SelfSignedCa.create("ca", Instant.EPOCH, until).certificate();

@@ -75,7 +75,8 @@ public final class DutyProposer {
             System.Logger.Level.WARNING,
             "old revisions have filled the quota; compacting those before "
                 + revision
-                + "; compact more often or raise the quota");
+                + "; compact more often or "
+                + MemberHealth.quotaAdvice(member.store().view(), limits));
       }
       Bytes command = Commands.encode(member.node().level(), request, limits);
       // Failures need no handling, because the next poll finds the store unchanged and retries.

@@ -283,7 +283,8 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
             ? MemberSettings.fitQuota(
                 asked, volume, "quotaBytes", true, line -> LOG.log(Level.WARNING, line))
             : Math.min(asked, MemberSettings.quotaBytesMax(volume));
-    return checked.settings(settings.withStore(settings.store().withStoreBytesMax(bytes)));
+    var store = settings.store().withVolumeQuotaBytes(MemberSettings.quotaBytesMax(volume));
+    return checked.settings(settings.withStore(store.withStoreBytesMax(bytes)));
   }
 
   /**

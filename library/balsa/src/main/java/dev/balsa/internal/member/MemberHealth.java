@@ -9,6 +9,7 @@ import dev.balsa.core.RoleName;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Alarm;
+import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.Build;
 import dev.balsa.node.NodeStatus;
@@ -119,6 +120,18 @@ public final class MemberHealth {
     return problems;
   }
 
+  /** Returns how to get a larger quota, as a clause that names the bound that applies. */
+  public static String quotaAdvice(StoreView store, StoreLimits limits) {
+    for (QuotaRequest each : store.quotas()) {
+      if (each.quotaBytes() == store.quotaBytes() && store.quotaBytes() < limits.storeBytesMax()) {
+        return "follow the advice of member " + each.member() + ", which has the smallest quota";
+      }
+    }
+    return limits.storeBytesMax() == limits.volumeQuotaBytes()
+        ? "enlarge this member's volume, which caps the quota, and then restart the member"
+        : "raise the configured quota and restart, on every member";
+  }
+
   /** Returns the reasons that the store rejects writes, each with its remedy. */
   public static List<String> storeProblems(NodeStatus node, StoreView store, StoreLimits limits) {
     List<String> problems = new ArrayList<>();
@@ -126,11 +139,12 @@ public final class MemberHealth {
     if (storeBytes >= QUOTA_USED_MAX * store.quotaBytes(limits)) {
       boolean keepsHistory = limits.historyBytesMax() == StoreLimits.HISTORY_UNLIMITED;
       problems.add(
-          "The store uses %d of its quota of %d bytes; delete data%s or raise the quota on every member."
+          "The store uses %d of its quota of %d bytes; delete data%s or %s."
               .formatted(
                   storeBytes,
                   store.quotaBytes(limits),
-                  keepsHistory ? " and then run 'etcdctl compact' with the latest revision," : ""));
+                  keepsHistory ? " and then run 'etcdctl compact' with the latest revision," : "",
+                  quotaAdvice(store, limits)));
     }
     store.alarms().stream()
         .filter(alarm -> !alarm.equals(Alarm.QUOTA))

@@ -153,7 +153,7 @@ public record MemberSettings(
     }
     String problem =
         ("%s is %d, but the data directory's volume of %,d MiB can hold a quota of only %d (%,d"
-                + " MiB); lower the quota or enlarge the volume")
+                + " MiB); lower the quota or enlarge the volume, and restart")
             .formatted(option, bytes, volume.totalBytes() >> 20, most, most >> 20);
     if (rejects && !volume.hasMember()) {
       throw new IllegalArgumentException(problem);

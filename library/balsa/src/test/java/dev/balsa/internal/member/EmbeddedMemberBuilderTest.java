@@ -7,6 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.balsa.Member;
+import dev.balsa.core.Entry;
+import dev.balsa.core.EntryKind;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.Store;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.log.directory.Volume;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,6 +60,27 @@ class EmbeddedMemberBuilderTest {
 
     MemberAssembly.openDirectory(builder.config(), 1).close();
     assertThat(quotaBytes(Volume.of(directory))).isLessThan(root.toFile().getTotalSpace());
+  }
+
+  @Test
+  void adviceNamesTheBoundThatApplies() {
+    Store store = new Store();
+    assertThat(advice(store, 4)).contains("volume", "restart");
+    assertThat(advice(store, 100)).contains("configured quota", "restart");
+    builder.quotaBytes(1L << 30);
+    assertThat(advice(store, 4)).contains("configured quota");
+    builder.quotaBytes(3L << 30);
+    assertThat(advice(store, 4)).contains("volume");
+
+    var command = Commands.encode(new QuotaRequest(7, 2L << 30, 1 << 20), StoreLimits.DEFAULT);
+    store.apply(new Entry(1, 1, EntryKind.COMMAND, command));
+    assertThat(advice(store, 4)).as("an equal quota").contains("volume");
+    assertThat(advice(store, 100)).contains("member 7");
+  }
+
+  private String advice(Store store, long volumeGibibytes) {
+    Volume volume = new Volume(volumeGibibytes << 30, true);
+    return MemberHealth.quotaAdvice(store.view(), builder.config(volume).memberSettings().store());
   }
 
   private long quotaBytes(Volume volume) {

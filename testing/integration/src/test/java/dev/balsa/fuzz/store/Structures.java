@@ -67,7 +67,7 @@ final class Structures {
               SMALL_HISTORY,
               SMALL_QUOTA,
               SMALL_HISTORY.withStoreBytesMax(2_000),
-              new StoreLimits(64, 64, 256, 4, 1 << 20, 400, 160, 0, 2048)),
+              new StoreLimits(64, 64, 256, 4, 1 << 20, 1 << 20, 400, 160, 0, 2048)),
           SessionLimits.class,
           List.of(SessionLimits.DEFAULT, SMALL_SESSIONS, new SessionLimits(1, 1, 1024, 1024, 100)));
 
