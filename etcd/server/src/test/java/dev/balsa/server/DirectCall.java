@@ -142,7 +142,7 @@ public final class DirectCall extends Call {
     piece.release();
     while (pieces.isReadable(5) && pieces.isReadable(5 + pieces.getInt(pieces.readerIndex() + 1))) {
       int length = pieces.skipBytes(1).readInt();
-      sendEncoded(ByteString.copyFrom(pieces.readSlice(length).nioBuffer()));
+      parseAndSend(ByteString.copyFrom(pieces.readSlice(length).nioBuffer()));
     }
     return executor().newSucceededFuture(null);
   }
@@ -155,7 +155,11 @@ public final class DirectCall extends Call {
   }
 
   @Override
-  public void sendEncoded(ByteString response) {
+  public void sendEncoded(List<ByteString> responses) {
+    responses.forEach(this::parseAndSend);
+  }
+
+  private void parseAndSend(ByteString response) {
     try {
       send(DynamicMessage.parseFrom(method().descriptor().getOutputType(), response));
     } catch (InvalidProtocolBufferException e) {

@@ -239,8 +239,8 @@ public abstract class Call extends Exchange {
    */
   public abstract void send(Message response);
 
-  /** Like {@link #send}, but takes a serialized message, which many streams can share. */
-  public abstract void sendEncoded(ByteString response);
+  /** Like {@link #send}, but takes serialized messages, which many streams can share. */
+  public abstract void sendEncoded(List<ByteString> responses);
 
   /** Completes a stream successfully. */
   public abstract void finish();

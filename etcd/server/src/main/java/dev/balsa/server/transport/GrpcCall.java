@@ -236,7 +236,7 @@ final class GrpcCall extends Call {
     ByteString encoded = response.toByteString();
     onLoop(() -> {
       if (lifecycle.complete()) {
-        write(encoded);
+        write(List.of(encoded));
         succeed();
       }
     });
@@ -282,32 +282,39 @@ final class GrpcCall extends Call {
 
   @Override
   public void send(Message response) {
-    sendEncoded(response.toByteString());
+    sendEncoded(List.of(response.toByteString()));
   }
 
   @Override
-  public void sendEncoded(ByteString response) {
+  public void sendEncoded(List<ByteString> responses) {
     if (isOpen()) {
-      write(response);
+      write(responses);
     }
   }
 
-  private void write(ByteString response) {
+  /** Uses one buffer, because a write costs more than a small message. */
+  private void write(List<ByteString> responses) {
     if (closed) {
       return;
     }
     sendHeaders();
-    int size = response.size();
-    int bytes = GrpcStream.PREFIX_BYTES + size;
+    int size = 0;
+    for (ByteString response : responses) {
+      size += response.size();
+    }
+    int bytes = GrpcStream.PREFIX_BYTES * responses.size() + size;
     sent(size);
-    ByteBuf data =
-        connection.client.channel.alloc().buffer(bytes, bytes).writeByte(0).writeInt(size);
-    response.copyTo(data.nioBuffer(GrpcStream.PREFIX_BYTES, size));
+    ByteBuf data = connection.client.channel.alloc().buffer(bytes, bytes);
+    for (ByteString response : responses) {
+      int start = data.writeByte(0).writeInt(response.size()).writerIndex();
+      response.copyTo(data.nioBuffer(start, response.size()));
+      data.writerIndex(start + response.size());
+    }
     connection.client.useReservedOutput(bytes);
     unsentBytes += bytes;
     // Services reserve the memory of larger messages themselves.
     connection
-        .write(stream.http2, data.writerIndex(bytes), Math.min(bytes, WHOLE_BYTES_MAX))
+        .write(stream.http2, data, Math.min(bytes, WHOLE_BYTES_MAX))
         .addListener(done -> written(bytes));
   }
 

@@ -18,6 +18,7 @@ import dev.balsa.server.rpc.WorkerPool;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.concurrent.Future;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -233,9 +234,11 @@ public final class JsonCall extends Call {
   }
 
   @Override
-  public void sendEncoded(ByteString response) {
+  public void sendEncoded(List<ByteString> responses) {
     try {
-      send(DynamicMessage.parseFrom(method().descriptor().getOutputType(), response));
+      for (ByteString response : responses) {
+        send(DynamicMessage.parseFrom(method().descriptor().getOutputType(), response));
+      }
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalArgumentException("malformed response for " + method().name(), e);
     }

@@ -148,7 +148,7 @@ final class EventSender {
           ByteString.copyFrom(
               messages.stream().map(each -> lengthPrefix(each.size()).concat(each)).toList()));
     } else {
-      messages.forEach(call::sendEncoded);
+      call.sendEncoded(messages);
       permit.release();
     }
   }
