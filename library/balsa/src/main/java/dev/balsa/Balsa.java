@@ -389,11 +389,12 @@ public interface Balsa extends AutoCloseable {
    *
    * <p>Canceling a dependent stage, or giving that stage a timeout, has no effect on the code. So
    * acquire and release within the code, as above. If the code throws, and a second later nobody
-   * has waited for the future or added a stage to it, the exception is logged.
+   * has waited for the future or added a stage to it, the exception is logged. A timeout is not
+   * such a stage.
    *
    * <p>The code is also interrupted when this instance stops. The future then fails with a {@link
    * dev.balsa.exception.RejectedException} in place of an {@code InterruptedException}, or if the
-   * code has not started.
+   * instance had already stopped.
    *
    * @param <R> the type of the result
    * @param call the code to run
@@ -481,14 +482,23 @@ public interface Balsa extends AutoCloseable {
   CompletableFuture<@Nullable Void> terminated();
 
   /**
-   * Stops this member or client. It interrupts the code of {@link #async}, and waits up to the
-   * request timeout for that code and for asynchronous writes. It then fails the pending requests
-   * and releases its resources. A leader transfers leadership first.
+   * Stops this member or client, in three steps.
    *
-   * <p>Closing never releases a lock, permit, delivery or election that is still held. It grants no
-   * new ones, and waits up to the {@linkplain MemberBuilder#leaseTtl lease TTL} for other threads
-   * to release theirs; they can use this instance in the meantime. Anything that is still held
-   * after that is lost, and others can acquire it once the lease has expired. Idempotent.
+   * <ol>
+   *   <li>It grants no new lock, permit, delivery or leadership.
+   *   <li>It interrupts the code of {@link #async}, and ends elections and listeners.
+   *   <li>It waits up to the request timeout for that code and for asynchronous writes, and up to
+   *       the {@linkplain MemberBuilder#leaseTtl lease TTL} for other threads to release their
+   *       holds. They can use this instance in the meantime.
+   * </ol>
+   *
+   * <p>It then fails the pending requests and releases its resources. A leader transfers leadership
+   * first. Closing never releases anything that is still held; that is lost, and others can acquire
+   * it once the lease has expired.
+   *
+   * <p>An interrupt does not shorten the wait, and the interrupt status is preserved. A further
+   * call changes nothing. It waits for the first one, unless it comes from a callback, from the
+   * code of {@link #async} or from the thread of a hold.
    */
   @Override
   void close();

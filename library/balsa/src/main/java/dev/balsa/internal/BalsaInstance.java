@@ -33,6 +33,7 @@ import dev.balsa.internal.requests.Retries;
 import dev.balsa.internal.semaphore.SemaphoreRecipe;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.AsyncCall;
+import dev.balsa.internal.threads.Callback;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.internal.threads.Signal;
@@ -54,6 +55,7 @@ import dev.balsa.recipes.Transaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -61,6 +63,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +81,10 @@ public abstract class BalsaInstance implements Balsa {
 
   /** In the order of their start, so that a simulation stops them in a repeatable order. */
   private final Set<AsyncCall<?>> asyncCalls = Collections.synchronizedSet(new LinkedHashSet<>());
+
+  private final AtomicBoolean closeStarted = new AtomicBoolean();
+  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+  private volatile boolean rejectsAsyncCalls;
 
   /**
    * Creates an instance without sending a request.
@@ -98,7 +105,7 @@ public abstract class BalsaInstance implements Balsa {
     this.reachability = new Reachability(requests);
     this.recipes =
         new RecipeContext(requests, new SharedLease(requests, leasePrefix, leaseSeconds), address);
-    var unused = backend.stopped().thenRun(this::stopAsyncCalls);
+    var unused = backend.stopped().thenApply(nothing -> stopAsyncCalls());
   }
 
   /** Returns the place of a key in the namespace of this instance. */
@@ -280,24 +287,63 @@ public abstract class BalsaInstance implements Balsa {
         AsyncCall.create(requests.threads(), Objects.requireNonNull(call, "call"));
     asyncCalls.add(created);
     var unused = created.finished().thenRun(() -> asyncCalls.remove(created));
-    if (recipes.lease().isStopped() || requests.backend().stopped().isDone()) {
-      created.stop();
+    boolean isStopped = rejectsAsyncCalls || requests.backend().stopped().isDone();
+    return isStopped ? created.reject() : created.start();
+  }
+
+  @Override
+  public final void close() {
+    RetriedCode.check();
+    if (closeStarted.getAndSet(true)) {
+      // The first call may be waiting for this thread.
+      if (!Callback.isCalling()
+          && List.copyOf(asyncCalls).stream().noneMatch(AsyncCall::isCurrent)
+          && !recipes.lease().isHeldByCurrentThread()) {
+        Deadline.never(threads()).awaitUninterruptibly(closed);
+      }
+      return;
     }
-    return created.start();
+    try {
+      endWork();
+    } finally {
+      try {
+        closeBackend();
+      } finally {
+        closed.complete(true);
+      }
+    }
   }
 
   /** Ends the recipes and the asynchronous calls, while the backend still serves their cleanup. */
-  protected final void closeCalls() {
-    // Closing the backend must not interrupt the thread that closes it.
+  private void endWork() {
+    // Closing must not interrupt the thread that closes.
     asyncCalls.removeIf(AsyncCall::isCurrent);
+    recipes.beginClose();
+    Deadline deadline = recipes.requestDeadline();
+    CompletableFuture<?> interrupted = stopAsyncCalls();
+    closeCallbacks();
+    // The interrupted code may still close its holds and elections, and start further calls.
+    deadline.awaitUninterruptibly(interrupted);
     recipes.close();
-    stopAsyncCalls().forEach(call -> requests.track(call.finished()));
+    rejectsAsyncCalls = true;
+    requests.track(stopAsyncCalls());
     requests.awaitAsyncWrites();
   }
 
-  private List<AsyncCall<?>> stopAsyncCalls() {
-    List<AsyncCall<?>> running = List.copyOf(asyncCalls);
-    running.forEach(AsyncCall::stop);
-    return running;
+  /** Ends the callbacks that only this kind of instance has, and waits a bounded time for them. */
+  protected void closeCallbacks() {}
+
+  /** Fails the pending requests and releases all resources. Called once, and ignores interrupts. */
+  protected abstract void closeBackend();
+
+  /** Interrupts each call once, and returns a future for the end of those that it interrupts. */
+  private CompletableFuture<?> stopAsyncCalls() {
+    List<CompletableFuture<?>> stopped = new ArrayList<>();
+    for (AsyncCall<?> call : List.copyOf(asyncCalls)) {
+      if (call.stop()) {
+        stopped.add(call.finished());
+      }
+    }
+    return CompletableFuture.allOf(stopped.toArray(CompletableFuture<?>[]::new));
   }
 }

@@ -67,10 +67,12 @@ public interface LeaderElection extends AutoCloseable {
   Subscription onLeader(LeaderListener listener);
 
   /**
-   * Registers a listener that is called whenever this candidate stops being the leader. After a
-   * lost lease, another candidate may already lead. Register it before campaigning, so that it
-   * misses no call. If it throws, it is called up to three more times. If all calls fail, the next
-   * leader starts anyway, and this candidate campaigns again.
+   * Registers a listener that is called once at the end of each leadership whose start the
+   * application has seen, through {@code onLeader}, {@link #waitUntilLeader} or {@link #isLeader}.
+   * It may follow a leadership that ended before {@code onLeader} could be called. After a lost
+   * lease, another candidate may already lead. Register it before campaigning, so that it misses no
+   * call. If it throws, it is called up to three more times. If all calls fail, the next leader
+   * starts anyway, and this candidate campaigns again.
    *
    * @param listener receives the token of the term that has ended
    * @return the subscription, which removes the listener

@@ -2,6 +2,7 @@ package dev.balsa.shedlock;
 
 import dev.balsa.Balsa;
 import dev.balsa.codec.Codec;
+import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.recipes.DistributedMap;
 import java.time.Duration;
@@ -103,7 +104,7 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
       return isLocked ? Optional.of(new TaskLock(configuration, token, task)) : Optional.empty();
     } catch (UnknownOutcomeException unknown) {
       // The task will not run here, so an entry would only keep it from running elsewhere.
-      var unusedRemoval = balsa.async(() -> tokens.remove(name, token));
+      var unusedRemoval = balsa.async(despiteClose(() -> tokens.remove(name, token)));
       throw unknown;
     } finally {
       if (!isLocked) {
@@ -147,17 +148,35 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
     }
   }
 
+  /**
+   * Repeats a conditional request if closing Balsa interrupts it, which happens at most once. Balsa
+   * waits for it, so a release still finishes.
+   */
+  private static Callable<Boolean> despiteClose(Callable<Boolean> request) {
+    return () -> {
+      try {
+        return request.call();
+      } catch (RequestFailedException failed) {
+        if (!Thread.interrupted()) {
+          throw failed;
+        }
+        return request.call();
+      }
+    };
+  }
+
   /** Replaces an entry only if it has not expired, so that the next holder is never affected. */
   private boolean replace(String name, String token, String newToken, Duration ttl) {
-    return call(() ->
-        balsa.transaction(transaction -> {
-          DistributedMap<String, String> map = tokens.within(transaction);
-          boolean isCurrent = token.equals(map.get(name));
-          if (isCurrent) {
-            map.put(name, newToken, ttl);
-          }
-          return isCurrent;
-        }));
+    return call(
+        despiteClose(() ->
+            balsa.transaction(transaction -> {
+              DistributedMap<String, String> map = tokens.within(transaction);
+              boolean isCurrent = token.equals(map.get(name));
+              if (isCurrent) {
+                map.put(name, newToken, ttl);
+              }
+              return isCurrent;
+            })));
   }
 
   /**
@@ -225,7 +244,7 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
         Duration left = minimumLeft(lockConfiguration);
         String newToken = UUID.randomUUID().toString();
         if (!left.isPositive()) {
-          call(() -> tokens.remove(name, token));
+          call(despiteClose(() -> tokens.remove(name, token)));
         } else if (replace(name, token, newToken, left)) {
           var unused = expire(name, newToken, minimumLeft(lockConfiguration), () -> {});
         }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.Balsa;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.testing.Effort;
 import dev.balsa.testkit.BalsaTest;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
@@ -207,6 +209,32 @@ class BalsaLockProviderTest {
     cluster.advance(ofSeconds(5));
     assertThat(isFree()).isTrue();
     assertThat(second.lock(other)).isPresent();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anUnlockThatHasBegunOrFollowsTheInterruptFinishesDuringClose(boolean hasMinimum) {
+    for (int micros = -1; micros < 3000; micros += 300) {
+      Balsa client = cluster.client();
+      var configuration =
+          new LockConfiguration(
+              ClockProvider.now(), "report", MINUTE, hasMinimum ? ofMillis(900) : ZERO);
+      SimpleLock lock = new BalsaLockProvider(client).lock(configuration).orElseThrow();
+      boolean waitsForInterrupt = micros < 0;
+      CompletableFuture<?> task =
+          client.runAsync(() -> {
+            try {
+              client.sleep(waitsForInterrupt ? MINUTE : ZERO);
+            } finally {
+              lock.unlock();
+            }
+          });
+      cluster.advance(Duration.ofNanos(1000L * Math.max(0, micros)));
+      client.close();
+      assertThat(task).isDone();
+      cluster.advance(hasMinimum ? Duration.ofSeconds(4) : ZERO);
+      assertThat(isFree()).as("closed after %d us", micros).isTrue();
+    }
   }
 
   @Test

@@ -47,6 +47,11 @@ interface Deployment {
   /** Returns a new instance, which the caller closes. It may use another cluster. */
   Balsa newInstance();
 
+  /** Returns a new instance, and another of the same cluster that keeps working without it. */
+  default List<Balsa> newInstanceAndObserver() {
+    return List.of(newInstance(), second());
+  }
+
   /** Discards the history before a revision, as an operator does through etcd's API. */
   void compact(long revision);
 

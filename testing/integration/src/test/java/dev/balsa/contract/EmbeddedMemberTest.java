@@ -34,6 +34,11 @@ class EmbeddedMemberTest extends ContractSuite implements WholeContract {
   }
 
   @Override
+  public List<Balsa> newInstanceAndObserver() {
+    return List.copyOf(startMembers(3).subList(0, 2));
+  }
+
+  @Override
   public boolean has(Feature feature) {
     return true;
   }

@@ -1,6 +1,7 @@
 package dev.balsa.internal.election;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.holds.KeyCreation;
@@ -11,6 +12,7 @@ import dev.balsa.internal.requests.Retries;
 import dev.balsa.internal.threads.AsyncCall;
 import dev.balsa.internal.threads.Callback;
 import dev.balsa.internal.threads.CallbackList;
+import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.LeaderCallbacks;
 import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.internal.threads.SerialTask;
@@ -215,13 +217,21 @@ public final class ElectionRecipe implements LeaderElection, RecipeContext.Parti
     if (value == null) {
       throw new IllegalStateException("not campaigning in " + this + "; call campaign() first");
     }
-    // leads also ends a term whose lease has expired, so the wait does not report that term.
-    return context.report(leads() || callbacks.await(timeout) ? leadership : null);
+    Deadline deadline = context.deadline(timeout);
+    var unused =
+        leads(); // ends a term whose lease has expired, so that the wait does not report it
+    while (callbacks.await(Duration.ofNanos(deadline.remainingNanos()))) {
+      LeasedKey own = Objects.requireNonNull(leadership);
+      if (callbacks.reportTerm() == own.token()) {
+        return context.report(own);
+      }
+    }
+    return null;
   }
 
   @Override
   public boolean isLeader() {
-    return context.report(leads());
+    return context.report(leads() && callbacks.reportTerm() != 0);
   }
 
   private boolean leads() {
@@ -259,13 +269,17 @@ public final class ElectionRecipe implements LeaderElection, RecipeContext.Parti
   @Override
   public void close() {
     RetriedCode.check();
-    leaveAndAwait();
+    synchronized (this) {
+      isClosed = true;
+      isLeftToExpire = false;
+    }
+    leave();
+    interruptOnLeaderUnlessCaller();
+    awaitCallbacks();
     lossActions.close();
   }
 
-  private void leaveAndAwait() {
-    leave();
-    interruptOnLeaderUnlessCaller();
+  private void awaitCallbacks() {
     callbacks.close();
     LeasedKey own = candidacy;
     if (own != null && callbacks.followerNotified().isDone() && !isLeftToExpire) {
@@ -291,13 +305,25 @@ public final class ElectionRecipe implements LeaderElection, RecipeContext.Parti
    * expire.
    */
   @Override
-  public void closeWithInstance() {
+  public void onInstanceClosing() {
     synchronized (this) {
+      isLeftToExpire = !isClosed && callbacks.term() != 0 && !callbacks.reportsEndOfWork();
       isClosed = true;
-      isLeftToExpire = callbacks.term() != 0 && !callbacks.reportsEndOfWork();
     }
-    leaveAndAwait();
+    leave();
+    interruptOnLeaderUnlessCaller();
+  }
+
+  @Override
+  public void closeWithInstance() {
+    awaitCallbacks();
     LeasedKey own = candidacy;
+    if (own != null && isLeftToExpire && own.isValid()) {
+      LOGGER.log(
+          System.Logger.Level.WARNING,
+          "the leadership of %s is left to expire, because its work may still be running. To hand over at once, close the election before Balsa"
+              .formatted(this));
+    }
     if (own != null && (isLeftToExpire || callbacks.isCallbackThread())) {
       own.adopt();
     }
@@ -379,7 +405,10 @@ public final class ElectionRecipe implements LeaderElection, RecipeContext.Parti
 
   private void closeAfter(Exception failure) {
     if (!isClosed) {
-      LOGGER.log(System.Logger.Level.WARNING, "leaving " + this + ": " + failure.getMessage());
+      if (!(failure instanceof RejectedException rejected
+          && rejected.reason() == RejectedException.Reason.CLOSED)) {
+        LOGGER.log(System.Logger.Level.WARNING, "leaving " + this + ": " + failure.getMessage());
+      }
       closeCause = failure;
       leave();
       callbacks.interruptOnLeader();

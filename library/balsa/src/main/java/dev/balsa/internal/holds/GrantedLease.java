@@ -5,6 +5,7 @@ import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.responses.Response;
@@ -172,9 +173,13 @@ public final class GrantedLease {
     return lossReason == null && holders.isEmpty();
   }
 
+  synchronized boolean isHeldByCurrentThread() {
+    return holders.containsValue(Thread.currentThread());
+  }
+
   /** Waits until all other threads have released their holds, or the lease is lost. */
-  void awaitOtherHolders(Deadline deadline) throws InterruptedException {
-    while (!deadline.hasExpired()) {
+  void awaitOtherHolders(Deadline deadline) {
+    while (!deadline.hasExpired() && !NonBlocking.isActive()) {
       CompletableFuture<Boolean> next;
       synchronized (this) {
         if (lossReason != null
@@ -183,7 +188,7 @@ public final class GrantedLease {
         }
         next = released;
       }
-      threads.await(next, deadline.remainingNanos());
+      deadline.awaitUninterruptibly(next);
     }
   }
 

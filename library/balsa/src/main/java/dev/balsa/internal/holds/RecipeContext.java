@@ -9,7 +9,6 @@ import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.CallbackList;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.RetriedCode;
-import dev.balsa.internal.threads.Uninterruptibly;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
@@ -27,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,11 +34,16 @@ import org.jspecify.annotations.Nullable;
  * behave as one. Thread-safe.
  */
 public final class RecipeContext {
-  private static final long DELETIONS_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+  private static final Duration DELETIONS_WAIT = Duration.ofSeconds(1);
 
   /** A participant in an election, which must end before the lease does. */
   public interface Participant {
-    /** Called when the instance closes, while the cluster can still be reached. */
+    /**
+     * Called when the instance begins to close. Tells the application's code, but does not wait.
+     */
+    void onInstanceClosing();
+
+    /** Called afterward to wait for that code, while the cluster can still be reached. */
     void closeWithInstance();
 
     /** Called when the instance has stopped. Must not block. */
@@ -55,6 +58,12 @@ public final class RecipeContext {
   private final CallbackList<Runnable> lossActions;
   private final Map<Record, KeyCache> caches = new LinkedHashMap<>();
   private final IdentityHashMap<KeyCache, Record> cacheIds = new IdentityHashMap<>();
+
+  /** The elections that were open when closing began. Confined to the closing thread. */
+  private List<Participant> closingElections = List.of();
+
+  /** The deletions of registered keys. Confined to the closing thread. */
+  private CompletableFuture<?> deletions = CompletableFuture.completedFuture(true);
 
   /**
    * Creates a context that stops when the backend does.
@@ -194,27 +203,27 @@ public final class RecipeContext {
     List.copyOf(elections).forEach(Participant::onInstanceStopped);
   }
 
-  /**
-   * Deletes the registered keys now, because another hold may keep the lease from being revoked.
-   */
-  private void closeRegistrations() {
+  /** Stops granting holds, and then tells elections and listeners to stop. Never waits. */
+  public void beginClose() {
     List<KeyCache> open;
     synchronized (this) {
       open = List.copyOf(caches.values());
     }
-    var deletions =
-        open.stream().map(KeyCache::onInstanceClosing).toArray(CompletableFuture<?>[]::new);
-    if (!CompletableFuture.allOf(deletions).isDone()) {
-      Uninterruptibly.await(
-          () -> threads().await(CompletableFuture.allOf(deletions), DELETIONS_NANOS_MAX));
-    }
+    // Registered keys are deleted now, because another hold may keep the lease from being revoked.
+    deletions =
+        CompletableFuture.allOf(
+            open.stream().map(KeyCache::onInstanceClosing).toArray(CompletableFuture<?>[]::new));
+    lease.beginClose();
+    closingElections = List.copyOf(elections);
+    closingElections.forEach(Participant::onInstanceClosing);
+    requests.listeners().end(null);
   }
 
-  /** Closes all elections, then waits for the remaining holds; see {@link SharedLease#close}. */
+  /** Waits for what {@link #beginClose} has told to stop, and for the holds that remain. */
   public void close() {
-    List.copyOf(elections).forEach(Participant::closeWithInstance);
-    requests.listeners().close();
-    closeRegistrations();
+    closingElections.forEach(Participant::closeWithInstance);
+    requests.listeners().awaitFinished();
+    Deadline.after(threads(), DELETIONS_WAIT).awaitUninterruptibly(deletions);
     lease.close();
     stop();
     // The remaining holds have just been lost, which their holders must learn.

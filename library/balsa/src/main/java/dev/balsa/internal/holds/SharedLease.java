@@ -21,7 +21,6 @@ import dev.balsa.log.AsyncLogger;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SharedLease {
   private static final System.Logger LOGGER = AsyncLogger.of(SharedLease.class);
-  private static final long REVOKE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final Duration REVOKE_WAIT = Duration.ofMillis(500);
   private static final String STOPPED = "Balsa has stopped";
 
   private final Requests requests;
@@ -41,7 +40,10 @@ public final class SharedLease {
   private @Nullable CompletableFuture<GrantedLease> granting;
   private volatile @Nullable GrantedLease granted;
   private volatile long newestId;
-  private volatile boolean isClosing;
+
+  /** When closing stops waiting for holders, or null if it has not begun. */
+  private volatile @Nullable Deadline closeDeadline;
+
   private volatile boolean isStopped;
 
   /**
@@ -80,7 +82,7 @@ public final class SharedLease {
 
   /** Throws if the instance is closing or has stopped. */
   public void requireOpen() {
-    if (isClosing || isStopped) {
+    if (closeDeadline != null || isStopped) {
       throw new RejectedException(
           RejectedException.Reason.CLOSED, isStopped ? STOPPED : "Balsa is closing");
     }
@@ -108,7 +110,7 @@ public final class SharedLease {
       return;
     }
     granted = lease;
-    if (isStopped || isClosing) {
+    if (isStopped || closeDeadline != null) {
       lease.lose(STOPPED);
     }
     result.complete(lease);
@@ -117,7 +119,7 @@ public final class SharedLease {
     } catch (InterruptedException e) {
       lease.lose("the lease renewal thread was interrupted");
     }
-    if (!isStopped && !isClosing) {
+    if (!isStopped && closeDeadline == null) {
       LOGGER.log(
           System.Logger.Level.WARNING,
           "lost all holds on lease %x: %s".formatted(lease.id(), lease.lossReason()));
@@ -184,36 +186,44 @@ public final class SharedLease {
     }
   }
 
+  /** Returns whether the calling thread has acquired a hold that has not ended. */
+  public boolean isHeldByCurrentThread() {
+    GrantedLease last = granted;
+    return last != null && last.isHeldByCurrentThread();
+  }
+
+  /** Stops granting holds, and removes the waiters from their queues. Never blocks. */
+  void beginClose() {
+    closeDeadline = Deadline.after(threads, Duration.ofSeconds(ttlSeconds));
+    GrantedLease last = granted;
+    if (last != null) {
+      last.beginClose();
+    }
+  }
+
   /**
-   * Stops granting holds, and waits up to the lease's TTL for other threads to release theirs. If
-   * all are released, the lease is revoked. Otherwise it expires, as if the process had crashed.
+   * Waits for other threads to release their holds, until a TTL after {@link #beginClose}. If all
+   * are released, the lease is revoked. Otherwise it expires, as if the process had crashed.
    */
-  public void close() {
+  void close() {
     if (isStopped) {
       return;
     }
-    isClosing = true;
     GrantedLease last = granted;
-    try {
-      boolean isUnused = last == null || drain(last);
-      stop();
-      if (newestId != 0 && (isUnused || newestId != Objects.requireNonNull(last).id())) {
-        threads.await(revocation(newestId).send(), REVOKE_NANOS_MAX);
-      }
-    } catch (InterruptedException e) {
-      stop();
-      Thread.currentThread().interrupt();
+    boolean isUnused = last == null || drain(last);
+    stop();
+    if (newestId != 0 && (isUnused || newestId != Objects.requireNonNull(last).id())) {
+      Deadline.after(threads, REVOKE_WAIT).awaitUninterruptibly(revocation(newestId).send());
     }
   }
 
   /** Returns whether all holds were released in time. */
-  private boolean drain(GrantedLease lease) throws InterruptedException {
-    lease.beginClose();
+  private boolean drain(GrantedLease lease) {
     if (lease.isUnused() || !lease.isValid()) {
       return lease.isUnused();
     }
     CompletableFuture<Boolean> hidden = hideFromNextStart(lease);
-    lease.awaitOtherHolders(Deadline.after(threads, Duration.ofSeconds(ttlSeconds)));
+    lease.awaitOtherHolders(Objects.requireNonNull(closeDeadline));
     if (lease.isUnused()) {
       return true;
     }
@@ -222,7 +232,7 @@ public final class SharedLease {
         "Balsa is closing while a lock, permit, delivery or leadership is still held; other"
             + " processes can acquire it when lease %x expires, within %d s. Release it before close()"
                 .formatted(lease.id(), ttlSeconds));
-    threads.await(hidden, REVOKE_NANOS_MAX);
+    Deadline.after(threads, REVOKE_WAIT).awaitUninterruptibly(hidden);
     return false;
   }
 

@@ -297,7 +297,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
 
   @Override
   public boolean isRaftLeader() {
-    return recipes.report(leadership.term() != 0);
+    return recipes.report(leadership.reportTerm() != 0);
   }
 
   @Override
@@ -460,10 +460,12 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   }
 
   @Override
-  public void close() {
-    RetriedCode.check();
+  protected void closeCallbacks() {
     leadership.close();
-    closeCalls();
+  }
+
+  @Override
+  protected void closeBackend() {
     backend.close();
     member.close();
     observers.stop();

@@ -10,6 +10,7 @@ import dev.balsa.internal.machine.MachineCommand;
 import dev.balsa.internal.requests.KeyWatches;
 import dev.balsa.internal.requests.RequestObservers;
 import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.Store;
@@ -201,10 +202,7 @@ public final class LocalBackend implements Backend {
   @Override
   public void close() {
     stop();
-    try {
-      threads.await(session.closeAsync(), SESSION_END_NANOS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    new Deadline(threads, threads.nanos(), SESSION_END_NANOS)
+        .awaitUninterruptibly(session.closeAsync());
   }
 }

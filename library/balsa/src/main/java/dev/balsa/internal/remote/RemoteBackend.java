@@ -365,9 +365,7 @@ public final class RemoteBackend implements Backend {
       loop.when(release, done -> released.complete(true), failure -> released.complete(false));
     });
     try {
-      threads.await(released, RELEASE_NANOS_MAX);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      new Deadline(threads, threads.nanos(), RELEASE_NANOS_MAX).awaitUninterruptibly(released);
     } finally {
       loop.close();
       transport.close();

@@ -84,14 +84,9 @@ public final class RemoteBalsa extends BalsaInstance {
   }
 
   @Override
-  public void close() {
-    RetriedCode.check();
-    try {
-      closeCalls();
-    } finally {
-      backend.close();
-      backend.observers().stop();
-      terminated.complete(null);
-    }
+  protected void closeBackend() {
+    backend.close();
+    backend.observers().stop();
+    terminated.complete(null);
   }
 }

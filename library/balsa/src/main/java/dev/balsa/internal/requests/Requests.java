@@ -10,6 +10,7 @@ import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.CallbackList;
+import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.internal.threads.Workers;
 import dev.balsa.kv.requests.KvError;
@@ -107,16 +108,11 @@ public final class Requests implements StoreRequests {
     var unused = write.whenComplete((response, failure) -> asyncWrites.remove(write));
   }
 
-  /** Waits for the pending asynchronous writes, until the request timeout or an interrupt. */
+  /** Waits for the pending asynchronous writes, up to the request timeout. */
   public void awaitAsyncWrites() {
-    CompletableFuture<?>[] pending = asyncWrites.toArray(CompletableFuture<?>[]::new);
-    try {
-      if (pending.length > 0) {
-        threads.await(CompletableFuture.allOf(pending), timeoutNanos);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    new Deadline(threads, threads.nanos(), timeoutNanos)
+        .awaitUninterruptibly(
+            CompletableFuture.allOf(asyncWrites.toArray(CompletableFuture<?>[]::new)));
   }
 
   /** Creates a write that may be applied twice; see {@link Backend#writeIdempotent}. */

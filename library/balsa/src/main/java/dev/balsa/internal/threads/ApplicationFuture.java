@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 public class ApplicationFuture<T extends @Nullable Object> extends CompletableFuture<T> {
   /** Whether the application has asked for the outcome, or has added a stage that gets it. */
   protected volatile boolean isObserved;
+
+  private final AtomicInteger unobservingDependents = new AtomicInteger();
 
   private volatile @Nullable Supplier<Throwable> cancellationCause;
 
@@ -33,6 +36,32 @@ public class ApplicationFuture<T extends @Nullable Object> extends CompletableFu
       completeExceptionally(new CancellationException().initCause(cause.get()));
     }
     return super.cancel(mayInterruptIfRunning);
+  }
+
+  /** Runs code that adds one dependent, which does not pass the outcome to the application. */
+  <R> R unobserved(Supplier<R> addDependent) {
+    unobservingDependents.incrementAndGet();
+    boolean wasObserved = isObserved;
+    R result = addDependent.get();
+    isObserved = wasObserved;
+    return result;
+  }
+
+  /** Counts other dependents as observers, such as that of {@link CompletableFuture#allOf}. */
+  void noteDependents() {
+    if (getNumberOfDependents() > unobservingDependents.get()) {
+      isObserved = true;
+    }
+  }
+
+  @Override
+  public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
+    return unobserved(() -> super.orTimeout(timeout, unit));
+  }
+
+  @Override
+  public CompletableFuture<T> completeOnTimeout(T value, long timeout, TimeUnit unit) {
+    return unobserved(() -> super.completeOnTimeout(value, timeout, unit));
   }
 
   @Override

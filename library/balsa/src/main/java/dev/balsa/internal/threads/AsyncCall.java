@@ -48,19 +48,22 @@ public final class AsyncCall<T extends @Nullable Object> {
   public static <T extends @Nullable Object> AsyncCall<T> create(
       ApplicationThreads threads, Callable<T> call) {
     AsyncCall<T> created = new AsyncCall<>(threads, call);
-    var unused = created.future.whenComplete((result, failure) -> created.interrupt());
-    created.future.isObserved = false;
+    ApplicationFuture<T> future = created.future;
+    var unused =
+        future.unobserved(() -> future.whenComplete((result, failure) -> created.interrupt()));
     return created;
   }
 
   /** Starts the call on a thread of {@link ApplicationThreads#callbacks}. */
   public CompletableFuture<T> start() {
-    if (isStopped) {
-      future.completeExceptionally(closed(null));
-      finished.complete(true);
-    } else {
-      threads.callbacks().execute(this::runAndFinish);
-    }
+    threads.callbacks().execute(this::runAndFinish);
+    return future;
+  }
+
+  /** Fails the call without starting it, because its instance has stopped. */
+  public CompletableFuture<T> reject() {
+    future.completeExceptionally(closed(null));
+    finished.complete(true);
     return future;
   }
 
@@ -73,10 +76,17 @@ public final class AsyncCall<T extends @Nullable Object> {
     return equals(CURRENT.get());
   }
 
-  /** Interrupts the call because its instance has stopped. The future still gets its outcome. */
-  public void stop() {
+  /**
+   * Interrupts the call because its instance is stopping. One that has not begun still runs,
+   * interrupted, because it may release something. The future gets the outcome in either case.
+   *
+   * @return false if the call has already been stopped
+   */
+  public synchronized boolean stop() {
+    boolean isFirst = !isStopped;
     isStopped = true;
     interrupt();
+    return isFirst;
   }
 
   /**
@@ -106,7 +116,6 @@ public final class AsyncCall<T extends @Nullable Object> {
 
   private void run() {
     if (!begin()) {
-      future.completeExceptionally(closed(null));
       return;
     }
     T result;
@@ -130,8 +139,7 @@ public final class AsyncCall<T extends @Nullable Object> {
     boolean isInterrupt = thrown instanceof InterruptedException;
     boolean isExpected =
         (isStopped || future.isDone()) && (isInterrupt || thrown instanceof BalsaException);
-    // CompletableFuture.allOf only adds a dependent. The first dependent is this call's own.
-    future.isObserved |= future.getNumberOfDependents() > 1;
+    future.noteDependents();
     boolean isDelivered =
         future.completeExceptionally(isStopped && isInterrupt ? closed(thrown) : thrown);
     if (!isExpected) {
@@ -163,10 +171,13 @@ public final class AsyncCall<T extends @Nullable Object> {
   }
 
   private synchronized boolean begin() {
-    if (future.isDone() || isStopped) {
+    if (future.isDone()) {
       return false;
     }
     runner = Thread.currentThread();
+    if (isStopped) {
+      interrupt();
+    }
     return true;
   }
 

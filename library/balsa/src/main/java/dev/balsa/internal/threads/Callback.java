@@ -24,6 +24,8 @@ public final class Callback<L> implements Subscription {
   /** How long closing waits for running callbacks. */
   static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
 
+  private static final ThreadLocal<Callback<?>> CURRENT = new ThreadLocal<>();
+
   private final ApplicationThreads threads;
   private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
@@ -52,12 +54,15 @@ public final class Callback<L> implements Subscription {
       }
       callers.add(Thread.currentThread());
     }
+    Callback<?> outer = CURRENT.get();
+    CURRENT.set(this);
     try {
       call.accept(current);
     } catch (Throwable failure) {
       threads.onThrown(failure);
       throw failure;
     } finally {
+      CURRENT.set(outer);
       synchronized (this) {
         callers.remove(Thread.currentThread());
       }
@@ -127,14 +132,12 @@ public final class Callback<L> implements Subscription {
         return;
       }
     }
-    await(finished, deadline);
+    deadline.awaitUninterruptibly(finished);
   }
 
-  /** Waits for callbacks to return, unless the calling thread must not block. */
-  static void await(CompletableFuture<?> returned, Deadline deadline) {
-    if (!returned.isDone() && !deadline.hasExpired() && !NonBlocking.isActive()) {
-      Uninterruptibly.await(() -> deadline.threads().await(returned, deadline.remainingNanos()));
-    }
+  /** Returns whether the calling thread is in a callback. */
+  public static boolean isCalling() {
+    return CURRENT.get() != null;
   }
 
   @Override

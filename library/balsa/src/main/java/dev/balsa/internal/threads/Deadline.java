@@ -1,6 +1,7 @@
 package dev.balsa.internal.threads;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,5 +26,15 @@ public record Deadline(ApplicationThreads threads, long startNanos, long lengthN
 
   public boolean hasExpired() {
     return remainingNanos() <= 0;
+  }
+
+  /**
+   * Waits until a future completes or this deadline passes, unless the calling thread must not
+   * block. An interrupt does not end the wait, and the interrupt status is preserved.
+   */
+  public void awaitUninterruptibly(CompletableFuture<?> future) {
+    if (!future.isDone() && !hasExpired() && !NonBlocking.isActive()) {
+      Uninterruptibly.await(() -> threads.await(future, remainingNanos()));
+    }
   }
 }

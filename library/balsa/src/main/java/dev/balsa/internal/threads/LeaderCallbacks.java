@@ -3,10 +3,11 @@ package dev.balsa.internal.threads;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.Subscription;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderCallbacks {
   /*
    * Other threads only update the term and signal the change. A serial task invokes the callbacks
-   * in order: onLeader, then onFollower for each term, and never onLeader for a term that is
-   * already over. A slow callback delays later callbacks, but never the node. The next leader waits
+   * in order: onLeader, then onFollower for each term that the application has seen in any way, and
+   * never onLeader for a term that is already over. A slow callback delays later callbacks, but never the node. The next leader waits
    * for the task, so it runs on a thread of its own, which the application cannot starve.
    */
 
@@ -61,8 +62,11 @@ public final class LeaderCallbacks {
   /** The term in which the application is the leader, or 0. Guarded by the lock. */
   private volatile long readyTerm;
 
-  /** The term last announced to the application, or 0. Confined to the task. */
-  private long announcedTerm;
+  /** The terms that the application has seen, until onFollower returns. Guarded by the lock. */
+  private final Deque<Long> seenTerms = new ArrayDeque<>();
+
+  /** Whether the last of those is the current term. Guarded by the lock. */
+  private boolean isTermSeen;
 
   private volatile boolean hasLed;
   private volatile boolean closed;
@@ -96,6 +100,7 @@ public final class LeaderCallbacks {
       readyTerm = closed ? 0 : term;
       hasLed |= readyTerm != 0;
       if (readyTerm != before) {
+        isTermSeen = false;
         dispatcher.request();
       }
       CompletableFuture<Object> awaited = changed;
@@ -118,7 +123,7 @@ public final class LeaderCallbacks {
     }
   }
 
-  /** Returns a future that completes when onFollower has returned for the last announced term. */
+  /** Returns a future that completes when onFollower has returned for all seen terms. */
   public CompletableFuture<?> followerNotified() {
     return followerNotified;
   }
@@ -140,6 +145,23 @@ public final class LeaderCallbacks {
     return readyTerm;
   }
 
+  /** Like {@link #term}, for a result that the application will see, so that onFollower is due. */
+  public long reportTerm() {
+    lock.lock();
+    try {
+      if (readyTerm != 0 && !isTermSeen) {
+        isTermSeen = true;
+        if (seenTerms.isEmpty()) {
+          followerNotified = new CompletableFuture<>();
+        }
+        seenTerms.add(readyTerm);
+      }
+      return readyTerm;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Registers a callback for gaining leadership. It is also called if already the leader. */
   public Subscription onLeader(LongConsumer listener) {
     Objects.requireNonNull(listener, "listener");
@@ -157,13 +179,12 @@ public final class LeaderCallbacks {
 
   /** Waits for leadership. Returns false if the timeout elapses or the member stops. */
   public boolean await(Duration timeout) throws InterruptedException {
-    long timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
-    long deadlineNanos = threads.nanos() + timeoutNanos;
-    for (long left = timeoutNanos; ; left = deadlineNanos - threads.nanos()) {
+    Deadline deadline = Deadline.after(threads, timeout);
+    for (long left = deadline.lengthNanos(); ; left = deadline.remainingNanos()) {
       CompletableFuture<Object> next;
       lock.lockInterruptibly();
       try {
-        if (readyTerm != 0) {
+        if (reportTerm() != 0) {
           return true;
         }
         if (closed || left <= 0) {
@@ -213,9 +234,9 @@ public final class LeaderCallbacks {
   public void close() {
     stop(null);
     if (!isCallbackThread()) {
-      Callback.await(ended, Deadline.after(threads, Callback.CLOSE_WAIT));
+      Deadline.after(threads, Callback.CLOSE_WAIT).awaitUninterruptibly(ended);
       if (interruptOnLeader()) {
-        Callback.await(ended, Deadline.after(threads, Callback.CLOSE_WAIT));
+        Deadline.after(threads, Callback.CLOSE_WAIT).awaitUninterruptibly(ended);
       }
     }
   }
@@ -234,7 +255,7 @@ public final class LeaderCallbacks {
     } finally {
       lock.unlock();
     }
-    Callback.await(returned, Deadline.after(threads, Callback.CLOSE_WAIT));
+    Deadline.after(threads, Callback.CLOSE_WAIT).awaitUninterruptibly(returned);
   }
 
   /**
@@ -273,7 +294,7 @@ public final class LeaderCallbacks {
     boolean isLast = closed;
     thread = Thread.currentThread();
     try {
-      announce(isLast ? 0 : readyTerm);
+      announce();
     } finally {
       thread = null;
     }
@@ -282,25 +303,47 @@ public final class LeaderCallbacks {
     }
   }
 
-  private void announce(long ready) {
-    if (announcedTerm != 0 && announcedTerm != ready) {
-      long over = announcedTerm;
-      announcedTerm = 0;
-      for (var callback : followerListeners.all()) {
-        notifyFollower(callback, over);
+  private void announce() {
+    while (true) {
+      long over;
+      long ready;
+      lock.lock();
+      try {
+        over = seenTerms.size() > (isTermSeen ? 1 : 0) ? seenTerms.getFirst() : 0;
+        ready = over == 0 ? reportTerm() : 0;
+      } finally {
+        lock.unlock();
       }
-      followerNotified.complete(this);
+      if (over == 0) {
+        announceStart(ready);
+        return;
+      }
+      announceEnd(over);
     }
+  }
+
+  private void announceStart(long ready) {
     if (ready != 0) {
-      if (announcedTerm == 0) {
-        followerNotified = new CompletableFuture<>();
-      }
-      announcedTerm = ready;
       setOnLeaderTerm(ready);
       for (var callback : leaderListeners.all()) {
         callback.invoke(listener -> notifyLeader(listener, ready));
       }
       setOnLeaderTerm(0);
+    }
+  }
+
+  private void announceEnd(long over) {
+    for (var callback : followerListeners.all()) {
+      notifyFollower(callback, over);
+    }
+    lock.lock();
+    try {
+      seenTerms.removeFirst();
+      if (seenTerms.isEmpty()) {
+        followerNotified.complete(this);
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -314,7 +357,8 @@ public final class LeaderCallbacks {
         if (attempt == FOLLOWER_PAUSES.size()) {
           return;
         }
-        Callback.await(callback.finished, Deadline.after(threads, FOLLOWER_PAUSES.get(attempt)));
+        Deadline.after(threads, FOLLOWER_PAUSES.get(attempt))
+            .awaitUninterruptibly(callback.finished);
       }
     }
   }

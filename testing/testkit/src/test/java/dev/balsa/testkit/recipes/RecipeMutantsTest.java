@@ -86,7 +86,8 @@ class RecipeMutantsTest {
               "onFollower is skipped if the term ends during onLeader",
               LIBRARY + "internal/threads/LeaderCallbacks",
               "invoke(listener.listener, ready);",
-              "invoke(listener.listener, ready); announcedTerm = readyTerm;",
+              "invoke(listener.listener, ready);"
+                  + " if (readyTerm == 0) { seenTerms.clear(); followerNotified.complete(this); }",
               "HoldSeedsTest.election",
               "callbacks alternate"),
           new Bug(
