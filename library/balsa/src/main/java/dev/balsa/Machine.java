@@ -81,7 +81,8 @@ public interface Machine<C, R extends @Nullable Object, S> {
   /**
    * Returns the version of the state, which is recorded in snapshots. Increase it, and override
    * {@link #migrate}, when {@code S} changes so that earlier snapshots can no longer be decoded. A
-   * member stops if it receives a snapshot with a higher version than its own.
+   * member stops if it receives a snapshot with a higher version than its own, so the first
+   * snapshot after an increase rules out a rollback.
    *
    * @return a positive constant; 1 by default
    */

@@ -269,6 +269,56 @@ class MachineTest {
     assertThatThrownBy(() -> terminated(older)).hasMessageContaining(missing);
   }
 
+  /** A release of {@link Words} that cannot decode the commands of the one before it. */
+  static final class Broken implements Machine<Broken.Command, Long, Long> {
+    sealed interface Command {}
+
+    record Add(String word, long times) implements Command {}
+
+    @Override
+    public Long apply(Command command) {
+      return 0L;
+    }
+
+    @Override
+    public Long save() {
+      return 0L;
+    }
+
+    @Override
+    public void load(Long saved) {}
+
+    @Override
+    public String name() {
+      return "Words";
+    }
+  }
+
+  @Test
+  void memberThatCannotDecodeTheLogBlocksNoCommands() throws Exception {
+    MemberConfig cluster = Clusters.of(3);
+    MemberConfig third = cluster.directory(directory.resolve("3"));
+    MemberConfig others = cluster.machine(Words::new);
+    try (EmbeddedMember one = others.directory(directory.resolve("1")).start(1);
+        EmbeddedMember two = others.directory(directory.resolve("2")).start(2)) {
+      long count = 0;
+      try (EmbeddedMember three = third.machine(Words::new).start(3)) {
+        assertThat(add(three, "a")).isEqualTo(++count);
+      }
+      for (int restart = 0; restart < 3; restart++) {
+        try (EmbeddedMember broken = third.machine(Broken::new).start(3)) {
+          assertThatThrownBy(() -> Await.result(broken.terminated()))
+              .hasMessageContaining("cannot decode a committed command");
+          assertThat(add(one, "a")).isEqualTo(++count);
+          assertThat(add(two, "a")).isEqualTo(++count);
+        }
+      }
+      try (EmbeddedMember three = third.machine(Words::new).start(3)) {
+        assertThat(add(three, "a")).isEqualTo(++count);
+      }
+    }
+  }
+
   /** A nondeterministic machine that returns a local setting. */
   record Local(long setting) implements Machine<Integer, Long, Integer> {
     @Override

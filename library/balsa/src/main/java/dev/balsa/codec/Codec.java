@@ -51,9 +51,11 @@ public interface Codec<T> {
    *
    * <ul>
    *   <li>A record is written as its components, and a bean as its non-transient fields. Jackson
-   *       annotations such as {@code @JsonProperty} apply, except those for polymorphic types.
+   *       annotations such as {@code @JsonProperty} apply, except {@code @JsonTypeInfo} and
+   *       {@code @JsonSubTypes}.
    *   <li>A value of a sealed interface is wrapped in the simple name of its class: {@code
-   *       {"Deposit":{"account":"ann","cents":500}}}.
+   *       {"Deposit":{"account":"ann","cents":500}}}. {@code @JsonTypeName} on the class replaces
+   *       that name.
    *   <li>A Kotlin data class is treated like a record, a sealed class like a sealed interface, and
    *       an {@code object} remains a singleton. A nullable constructor property is omitted if it
    *       is null, and is null if it is missing. Default values do not apply.

@@ -3,6 +3,7 @@ package dev.balsa.codec;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.balsa.core.Bytes;
 import java.lang.reflect.Field;
+import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -71,7 +72,10 @@ final class DeclaredTypes {
 
   private static void rejectTypeVariables(Type type) {
     if (type instanceof TypeVariable) {
-      throw unsupported(type, "it is a type variable");
+      throw unsupported(type, "it is a type variable; declare concrete type arguments");
+    }
+    if (type instanceof GenericArrayType array) {
+      rejectTypeVariables(array.getGenericComponentType());
     }
     if (type instanceof ParameterizedType generic) {
       for (Type argument : generic.getActualTypeArguments()) {
@@ -112,10 +116,14 @@ final class DeclaredTypes {
   private void visitPermitted(JavaType type) {
     Map<String, Class<?>> byName = new HashMap<>();
     for (Class<?> each : SealedTypes.permitted(type.getRawClass())) {
-      Class<?> other = byName.put(each.getSimpleName(), each);
+      Class<?> other = byName.put(SealedTypes.name(each), each);
       if (other != null && other != each) {
         throw unsupported(
-            type.getRawClass(), other.getName() + " and " + each.getName() + " have the same name");
+            type.getRawClass(),
+            other.getName()
+                + " and "
+                + each.getName()
+                + " have the same name; change one with @JsonTypeName");
       }
       visit(types.constructSpecializedType(type, each));
     }

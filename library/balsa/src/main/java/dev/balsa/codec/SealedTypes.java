@@ -1,6 +1,7 @@
 package dev.balsa.codec;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,8 +12,8 @@ import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.jsontype.NamedType;
 
 /**
- * Makes Jackson write a value of a sealed interface as {@code {"SimpleName":value}}. No other type
- * is polymorphic, whatever its annotations, so input can select only a permitted class.
+ * Makes Jackson write a value of a sealed interface as {@code {"Name":value}}. No other type is
+ * polymorphic, whatever its annotations, so input can select only a permitted class.
  */
 class SealedTypes extends JacksonAnnotationIntrospector {
   private static final long serialVersionUID = 1;
@@ -31,9 +32,15 @@ class SealedTypes extends JacksonAnnotationIntrospector {
   public List<NamedType> findSubtypes(MapperConfig<?> config, Annotated annotated) {
     return annotated instanceof AnnotatedClass && isUnion(annotated.getRawType())
         ? permitted(annotated.getRawType()).stream()
-            .map(type -> new NamedType(type, type.getSimpleName()))
+            .map(type -> new NamedType(type, name(type)))
             .toList()
         : List.of();
+  }
+
+  /** Returns the name under which a permitted class is stored. It is never inherited. */
+  static String name(Class<?> type) {
+    JsonTypeName named = type.getDeclaredAnnotation(JsonTypeName.class);
+    return named == null || named.value().isEmpty() ? type.getSimpleName() : named.value();
   }
 
   /** Returns whether a type is a sealed interface, or a sealed class of Kotlin. */

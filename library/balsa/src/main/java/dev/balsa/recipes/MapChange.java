@@ -3,7 +3,8 @@ package dev.balsa.recipes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change to a {@link DistributedMap}, as passed to its listeners.
+ * A change to a {@link DistributedMap}, as passed to its listeners. No release of this major
+ * version adds a subtype, so a {@code switch} over the three needs no default case.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values

@@ -3,6 +3,7 @@ package dev.balsa.internal.machine;
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
@@ -102,6 +103,11 @@ final class CommandSchemas {
     return renamed == null || renamed.value().isEmpty() ? field.getName() : renamed.value();
   }
 
+  private static String jsonName(Class<?> type) {
+    JsonTypeName renamed = type.getDeclaredAnnotation(JsonTypeName.class);
+    return renamed == null || renamed.value().isEmpty() ? type.getSimpleName() : renamed.value();
+  }
+
   /** Returns the classes of a sealed interface or the properties of a class, ordered by name. */
   private Map<String, Property> members(JavaType type) {
     Map<String, Property> members = new TreeMap<>();
@@ -109,8 +115,7 @@ final class CommandSchemas {
       permitted(type.getRawClass())
           .forEach(each ->
               members.put(
-                  each.getSimpleName(),
-                  new Property(types.constructSpecializedType(type, each), false)));
+                  jsonName(each), new Property(types.constructSpecializedType(type, each), false)));
       return members;
     }
     for (JavaType each = type; !isPlatformClass(each.getRawClass()); each = each.getSuperClass()) {
@@ -171,6 +176,7 @@ final class CommandSchemas {
     return elements.stream()
         .flatMap(element -> Stream.of(element.getAnnotations()))
         .filter(each -> each.annotationType().isAnnotationPresent(JacksonAnnotation.class))
+        .filter(each -> !(each instanceof JsonTypeName))
         .toList();
   }
 
@@ -186,16 +192,29 @@ final class CommandSchemas {
     if (type.getContentType() != null) {
       describe(type.getContentType(), lines, visited);
     } else if (!isPlatformClass(raw)) {
-      String prefix = raw.getName() + " ";
+      String prefix = label(type) + " ";
       // Only the type of an annotation is recorded, because its text varies between JDK versions.
       annotations(raw).forEach(each -> lines.add(prefix + "@" + each.annotationType().getName()));
       constants(raw).forEach(constant -> lines.add(prefix + constant));
       members(type)
           .forEach((name, property) -> {
-            lines.add(prefix + name + " " + property.type().toCanonical());
+            lines.add(prefix + name + " " + label(property.type()));
             describe(property.type(), lines, visited);
           });
     }
+  }
+
+  /** Returns the qualified name of a type, which a rename with {@link JsonTypeName} preserves. */
+  private static String label(JavaType type) {
+    if (type.isArrayType()) {
+      return label(type.getContentType()) + "[]";
+    }
+    Class<?> raw = type.getRawClass();
+    List<String> arguments =
+        type.getBindings().getTypeParameters().stream().map(CommandSchemas::label).toList();
+    return raw.getName().substring(0, raw.getName().lastIndexOf(raw.getSimpleName()))
+        + jsonName(raw)
+        + (arguments.isEmpty() ? "" : arguments);
   }
 
   private static boolean isPlatformClass(Class<?> type) {

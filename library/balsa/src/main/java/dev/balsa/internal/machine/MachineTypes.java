@@ -3,12 +3,16 @@ package dev.balsa.internal.machine;
 import dev.balsa.Machine;
 import dev.balsa.codec.Codec;
 import dev.balsa.codec.TypeToken;
+import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Derives the types and codecs of an application's state machine by reflection. */
 public final class MachineTypes {
@@ -85,20 +89,48 @@ public final class MachineTypes {
             + "::new)");
   }
 
-  /** Returns the type arguments with which a class implements {@link Machine}. */
+  /** Returns the type arguments with which a class or an interface inherits {@link Machine}. */
   private static Type[] arguments(Class<?> type) {
-    List<Type> interfaces = new ArrayList<>();
-    for (Class<?> each = type; each != null; each = each.getSuperclass()) {
-      interfaces.addAll(List.of(each.getGenericInterfaces()));
-    }
-    for (Type each : interfaces) {
-      if (each instanceof ParameterizedType generic && generic.getRawType() == Machine.class) {
-        return generic.getActualTypeArguments();
+    List<Type> parents = new ArrayList<>(List.of(type.getGenericInterfaces()));
+    parents.add(type.getGenericSuperclass());
+    for (Type parent : parents) {
+      Type raw = parent instanceof ParameterizedType generic ? generic.getRawType() : parent;
+      if (raw instanceof Class<?> base && Machine.class.isAssignableFrom(base)) {
+        return parent instanceof ParameterizedType generic
+            ? resolve(arguments(base), generic)
+            : arguments(base);
       }
     }
-    throw new IllegalArgumentException(
-        type.getName()
-            + " must declare concrete type arguments, as in: implements Machine<Command, "
-            + "Result, State>");
+    return type.getTypeParameters();
   }
+
+  private static Type[] resolve(Type[] types, ParameterizedType parent) {
+    return Stream.of(types).map(each -> resolve(each, parent)).toArray(Type[]::new);
+  }
+
+  /** Replaces the type variables of a supertype with its type arguments. */
+  private static Type resolve(Type type, ParameterizedType parent) {
+    int index = List.of(((Class<?>) parent.getRawType()).getTypeParameters()).indexOf(type);
+    return switch (type) {
+      case ParameterizedType generic ->
+          new Parameterized(
+              generic.getRawType(),
+              generic.getOwnerType(),
+              resolve(generic.getActualTypeArguments(), parent));
+      case GenericArrayType array -> {
+        Type element = resolve(array.getGenericComponentType(), parent);
+        yield element instanceof Class<?> raw ? raw.arrayType() : (GenericArrayType) () -> element;
+      }
+      // The JSON codec treats a wildcard as its upper bound.
+      case WildcardType wildcard when wildcard.getUpperBounds()[0] != Object.class ->
+          resolve(wildcard.getUpperBounds()[0], parent);
+      default -> index < 0 ? type : parent.getActualTypeArguments()[index];
+    };
+  }
+
+  /** The JDK has no public implementation. Instances are never compared. */
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Parameterized(
+      Type getRawType, @Nullable Type getOwnerType, Type[] getActualTypeArguments)
+      implements ParameterizedType {}
 }

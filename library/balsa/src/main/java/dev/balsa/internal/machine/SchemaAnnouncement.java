@@ -15,7 +15,15 @@ public record SchemaAnnouncement(Subject subject, Bytes schema) {
   static final CommandHeader HEADER = new CommandHeader(0xf7, "a schema announcement");
 
   /** The name of a state machine, and the number of a member that runs it. */
-  public record Subject(String machine, long member) {}
+  public record Subject(String machine, long member) {
+    /**
+     * Returns the subject for the schema that the member announces when it starts, before it is
+     * known to be able to apply the log. It has the negated number.
+     */
+    public Subject provisional() {
+      return new Subject(machine, -member);
+    }
+  }
 
   /** Encodes this announcement as a proposal. */
   public Bytes encode() {

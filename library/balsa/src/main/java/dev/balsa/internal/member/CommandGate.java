@@ -36,6 +36,10 @@ final class CommandGate {
    * it. If it still has none and is connected, it lacks the state machine. If it is not connected,
    * it does not block the command, because a majority must suffice; if it later starts with an older
    * version, it stops and reports what is missing.
+   *
+   * A confirmed schema applies even while its member is down. A provisional one applies only while
+   * the member is connected, because its version may be unable to apply the log. The worker waits
+   * one request timeout for such a member to confirm the schema or to stop.
    */
 
   /** The maximum total size of the queued commands. */
@@ -53,7 +57,7 @@ final class CommandGate {
   /** The last schema that was decoded for each subject. */
   private final Map<Subject, CommandSchema> schemas = new ConcurrentHashMap<>();
 
-  /** The end of the wait for each subject that has no schema. */
+  /** The end of the wait for each subject whose schema is missing or provisional. */
   private final Map<Subject, Deadline> deadlines = new ConcurrentHashMap<>();
 
   private final List<Queued> queue = new ArrayList<>();
@@ -186,12 +190,10 @@ final class CommandGate {
 
   private @Nullable Obstacle obstacle(MachineType<?, ?, ?> type, Bytes command, long other) {
     Subject key = new Subject(type.name(), other);
-    Bytes announced = member.machines().schema(key);
-    if (announced == null) {
-      boolean isAwaited =
-          !deadlines
-              .computeIfAbsent(key, absent -> Deadline.after(member.threads(), timeout))
-              .hasExpired();
+    Bytes confirmed = member.machines().schema(key);
+    Bytes provisional = member.machines().schema(key.provisional());
+    if (confirmed == null && provisional == null) {
+      boolean isAwaited = isAwaited(key);
       return member.isConnected(other) || (isAwaited && member.hasMet(other))
           ? new Obstacle(
               "member %s has not announced the state machine %s; upgrade or remove that member"
@@ -200,13 +202,32 @@ final class CommandGate {
           : null;
     }
     deadlines.remove(key);
+    Obstacle lasting = confirmed == null ? null : obstacle(key, confirmed, type, command);
+    if (provisional == null || provisional.equals(confirmed) || !member.isConnected(other)) {
+      deadlines.remove(key.provisional());
+      return lasting;
+    }
+    Obstacle starting = obstacle(key.provisional(), provisional, type, command);
+    return lasting != null || starting == null
+        ? lasting
+        : new Obstacle(starting.message(), isAwaited(key.provisional()));
+  }
+
+  private boolean isAwaited(Subject key) {
+    return !deadlines
+        .computeIfAbsent(key, absent -> Deadline.after(member.threads(), timeout))
+        .hasExpired();
+  }
+
+  private @Nullable Obstacle obstacle(
+      Subject key, Bytes announced, MachineType<?, ?, ?> type, Bytes command) {
     String mismatch =
         announced.equals(type.schema().encoded()) ? null : mismatch(key, announced, type, command);
     return mismatch == null
         ? null
         : new Obstacle(
             "member %s runs a version of the state machine %s that cannot decode the command (%s);"
-                    .formatted(other, type.name(), mismatch)
+                    .formatted(Math.abs(key.member()), type.name(), mismatch)
                 + " upgrade or remove that member",
             false);
   }

@@ -1,20 +1,21 @@
 package dev.balsa.internal.member;
 
-import dev.balsa.core.Bytes;
 import dev.balsa.internal.machine.MachineType;
 import dev.balsa.internal.machine.SchemaAnnouncement;
 import dev.balsa.internal.machine.SchemaAnnouncement.Subject;
 import dev.balsa.log.directory.MemberId;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * Publishes a member's command schemas for the {@link CommandGate} of the other members, and again
  * if a delayed announcement from its previous run replaces them.
+ *
+ * <p>A member announces each schema twice. The provisional announcement comes at once, to hold back
+ * commands while the member catches up. The confirmed one, which outlasts the process, follows only
+ * when the member has applied every command that the provisional one came too late to hold back.
  */
 final class SchemaAnnouncer {
 
@@ -24,7 +25,6 @@ final class SchemaAnnouncer {
   private final RunningMember member;
   private final LocalBackend backend;
   private final List<MachineType<?, ?, ?>> types;
-  private final Set<String> announced = new HashSet<>();
 
   private SchemaAnnouncer(
       RunningMember member, LocalBackend backend, List<MachineType<?, ?, ?>> types) {
@@ -40,31 +40,45 @@ final class SchemaAnnouncer {
   }
 
   private void run() {
+    List<SchemaAnnouncement> provisional = announcements(Subject::provisional);
+    List<SchemaAnnouncement> confirmed = announcements(UnaryOperator.identity());
     try {
-      long pauseNanos;
+      // The local state may be stale until this run has written, so the first write is
+      // unconditional.
+      boolean isAnnounced = false;
+      boolean isConfirmed;
       do {
-        for (MachineType<?, ?, ?> type : types) {
-          announce(type);
-        }
-        pauseNanos = announced.size() == types.size() ? CHECK_NANOS : RETRY_NANOS;
-      } while (!member.threads().await(backend.stopped(), pauseNanos));
+        isAnnounced = (isAnnounced && isApplied(provisional)) || publish(provisional);
+        isConfirmed =
+            isAnnounced
+                && (isApplied(confirmed)
+                    || (succeeds(member.node().read(Object::new)) && publish(confirmed)));
+      } while (!member.threads().await(backend.stopped(), isConfirmed ? CHECK_NANOS : RETRY_NANOS));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** The first write does not depend on a read, so a member announces before it has caught up. */
-  private void announce(MachineType<?, ?, ?> type) throws InterruptedException {
-    Subject subject = new Subject(type.name(), MemberId.number(member.identity().memberId()));
-    Bytes schema = type.schema().encoded();
-    if (announced.contains(type.name())
-        && Objects.equals(schema, member.machines().schema(subject))) {
-      return;
-    }
-    CompletableFuture<?> write =
-        member.node().propose(new SchemaAnnouncement(subject, schema).encode());
-    if (member.threads().await(write, Long.MAX_VALUE) && !write.isCompletedExceptionally()) {
-      announced.add(type.name());
-    }
+  private List<SchemaAnnouncement> announcements(UnaryOperator<Subject> stage) {
+    long self = MemberId.number(member.identity().memberId());
+    return types.stream()
+        .map(type ->
+            new SchemaAnnouncement(
+                stage.apply(new Subject(type.name(), self)), type.schema().encoded()))
+        .toList();
+  }
+
+  private boolean isApplied(List<SchemaAnnouncement> announcements) {
+    return announcements.stream()
+        .allMatch(each -> each.schema().equals(member.machines().schema(each.subject())));
+  }
+
+  private boolean publish(List<SchemaAnnouncement> announcements) throws InterruptedException {
+    var writes = announcements.stream().map(each -> member.node().propose(each.encode()));
+    return succeeds(CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new)));
+  }
+
+  private boolean succeeds(CompletableFuture<?> request) throws InterruptedException {
+    return member.threads().await(request, Long.MAX_VALUE) && !request.isCompletedExceptionally();
   }
 }

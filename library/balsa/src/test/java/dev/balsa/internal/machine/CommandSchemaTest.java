@@ -1,8 +1,10 @@
 package dev.balsa.internal.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
@@ -121,6 +123,54 @@ class CommandSchemaTest {
     assertThat(mismatch(Tagged.class, OtherTagged.class, "{}")).isNull();
     assertThat(mismatch(Tagged.class, OtherTagged.class, "{\"tag\":\"BLUE\"}"))
         .isEqualTo("a changed type at /tag");
+  }
+
+  /** {@link Tree} with other Java names. The name of an interface is not inherited. */
+  @JsonTypeName("Leaf")
+  sealed interface Plant {}
+
+  @JsonTypeName("Leaf")
+  record Needle(int size) implements Plant {}
+
+  static final class Nested {
+    @JsonTypeName
+    record Branch(List<Plant> children) implements Plant {}
+  }
+
+  @Test
+  void renamedClassKeepsItsEncodingAndSchema() {
+    Plant plant = new Nested.Branch(List.of(new Needle(1)));
+    byte[] stored = Codec.json(Tree.class).encode(new Branch(List.of(new Leaf(1))));
+    assertThat(Codec.json(Plant.class).encode(plant)).isEqualTo(stored);
+    assertThat(Codec.json(Plant.class).decode(stored)).isEqualTo(plant);
+    assertThat(decodes(Plant.class, "{\"Needle\":{\"size\":1}}")).isFalse();
+    assertThat(CommandSchemas.of(Plant.class).encoded())
+        .isEqualTo(CommandSchemas.of(Tree.class).encoded());
+  }
+
+  sealed interface Clash {
+    record First() implements Clash {}
+
+    @JsonTypeName("First")
+    record Second() implements Clash {}
+  }
+
+  sealed interface Resolved {
+    record Same() implements Resolved {}
+
+    final class Inner {
+      @JsonTypeName("Other")
+      record Same() implements Resolved {}
+    }
+  }
+
+  @Test
+  void onlyStoredNamesMustBeUnique() {
+    assertThatThrownBy(() -> Codec.json(Clash.class)).hasMessageContaining("have the same name");
+    Codec<Resolved> codec = Codec.json(Resolved.class);
+    for (Resolved value : List.of(new Resolved.Same(), new Resolved.Inner.Same())) {
+      assertThat(codec.decode(codec.encode(value))).isEqualTo(value);
+    }
   }
 
   @Test

@@ -2,6 +2,8 @@ package dev.balsa.internal.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import kotlin.Metadata;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,31 @@ class KotlinSchemaTest {
   @Test
   void aMissingPropertyIsNotAssumedToBeOptional() {
     assertThat(mismatch(Old.class, "{\"Add\":{}}")).startsWith("a changed type");
+  }
+
+  @Metadata
+  abstract static sealed class Before {}
+
+  @Metadata
+  static final class Deposit extends Before {
+    @Nullable Deposit next;
+  }
+
+  @Metadata
+  abstract static sealed class After {}
+
+  @Metadata
+  @JsonTypeName("Deposit")
+  static final class Credit extends After {
+    @Nullable Credit next;
+  }
+
+  @Test
+  void aRenamedClassKeepsItsEncodingAndSchema() {
+    assertThat(Codec.json(After.class).encode(new Credit()))
+        .isEqualTo(Codec.json(Before.class).encode(new Deposit()));
+    assertThat(CommandSchemas.of(After.class).encoded())
+        .isEqualTo(CommandSchemas.of(Before.class).encoded());
   }
 
   private static @Nullable String mismatch(Class<?> receiver, String json) {
