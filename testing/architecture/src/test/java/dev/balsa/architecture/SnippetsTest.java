@@ -56,6 +56,14 @@ final class SnippetsTest {
           "org.springframework.context.annotation",
           "static org.junit.jupiter.api.Assertions");
 
+  /** These are imported by name, because the engine also has a type Configuration. */
+  private static final String SPRING_IMPORTS =
+      """
+      import org.springframework.context.annotation.Configuration;
+      import org.springframework.scheduling.annotation.Scheduled;
+      import org.springframework.stereotype.Component;
+      """;
+
   /** What the guide's fragments take from the text around them. */
   private static final String GUIDE_CONTEXT =
       """
@@ -84,6 +92,7 @@ final class SnippetsTest {
         DistributedValue<Integer> last;
         int number;
         interface Billing { static void run(Balsa balsa, List<Integer> mailed) {} }
+        interface Reports { void send(); }
         void ship(String order) {}
         void export(long token) {}
         void migrate(long token) {}
@@ -149,7 +158,7 @@ final class SnippetsTest {
 
   /** Compiles each block as a file, as classes, as methods or as statements. */
   private String guideErrors(Map<String, String> pages) throws IOException {
-    String imports = imports(GUIDE_PACKAGES);
+    String imports = imports(GUIDE_PACKAGES) + SPRING_IMPORTS;
     List<Path> files = new ArrayList<>();
     files.add(Files.writeString(directory.resolve("GuideContext.java"), imports + GUIDE_CONTEXT));
     for (var page : pages.entrySet()) {

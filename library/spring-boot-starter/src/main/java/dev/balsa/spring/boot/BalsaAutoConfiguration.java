@@ -14,7 +14,7 @@ import org.springframework.context.annotation.Import;
  *   <li>{@code balsa.members} or {@code balsa.stateful-set.service-domain} selects an embedded
  *       {@link dev.balsa.BalsaMember}.
  *   <li>{@code balsa.local=true} selects a single member with a temporary directory, for tests and
- *       development.
+ *       development. It overrides a cluster in property sources of lower precedence.
  * </ul>
  *
  * <p>The application fails to start unless exactly one of these is set, or it defines its own

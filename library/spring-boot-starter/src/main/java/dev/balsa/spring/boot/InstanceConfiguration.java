@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.stream.Collectors;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -20,8 +21,11 @@ import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
@@ -29,6 +33,7 @@ import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.FileSystemUtils;
 
@@ -37,6 +42,11 @@ import org.springframework.util.FileSystemUtils;
 @ConditionalOnMissingBean(Balsa.class)
 class InstanceConfiguration {
   private static final int PORT_ATTEMPTS_MAX = 5;
+
+  /** The properties that describe a deployment, and mean nothing to a local member. */
+  private static final String CLUSTER_PROPERTY =
+      "balsa\\.(endpoints|username|password|members|id|stateful.?set|directory|cluster.?name"
+          + "|listen|join|rejoin|tls)\\b.*";
 
   @Bean(destroyMethod = "")
   @Conditional(OnClient.class)
@@ -65,15 +75,17 @@ class InstanceConfiguration {
   @Conditional(OnMember.class)
   @Lazy(false)
   BalsaMember balsaMember(
-      BalsaProperties properties,
+      Environment environment,
       ObjectProvider<MemberBuilderCustomizer> customizers,
       Shutdown shutdown)
       throws IOException {
+    BalsaProperties properties = properties(environment);
+    // Only now is a cluster required, because a test may replace this bean with a mock.
+    boolean isLocal = properties.mode() == Mode.LOCAL;
     MemberBuilder builder = Balsa.builder();
     properties.applyTo(builder);
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
-    BalsaMember member =
-        properties.mode() == Mode.LOCAL ? startLocal(builder, shutdown) : builder.start();
+    BalsaMember member = isLocal ? startLocal(builder, shutdown) : builder.start();
     shutdown.add(() -> Shutdown.LOG.info("Closed Balsa member " + member.self().id()));
     shutdown.add(member);
     return member;
@@ -114,13 +126,11 @@ class InstanceConfiguration {
   }
 
   /** Reports a misspelled property before its consequences, and without its value. */
-  private static Mode mode(ConditionContext context) {
+  private static BalsaProperties properties(Environment environment) {
     var strict =
         new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter());
     try {
-      return Binder.get(context.getEnvironment())
-          .bindOrCreate("balsa", Bindable.of(BalsaProperties.class), strict)
-          .mode();
+      return binder(environment).bindOrCreate("balsa", Bindable.of(BalsaProperties.class), strict);
     } catch (BindException failed) {
       if (failed.getCause() instanceof UnboundConfigurationPropertiesException unknown) {
         throw new InvalidSettingsException(
@@ -133,17 +143,33 @@ class InstanceConfiguration {
     }
   }
 
+  /**
+   * Lets balsa.local hide a cluster in sources of lower precedence, as a test needs. In the reverse
+   * order, the property was deployed by mistake, and the conflict must fail the start.
+   */
+  private static Binder binder(Environment environment) {
+    boolean isLocal = Binder.get(environment).bind("balsa.local", Boolean.class).orElse(false);
+    boolean hides = false;
+    var sources = new ArrayList<ConfigurationPropertySource>();
+    for (ConfigurationPropertySource each : ConfigurationPropertySources.get(environment)) {
+      sources.add(hides ? each.filter(name -> !name.toString().matches(CLUSTER_PROPERTY)) : each);
+      hides |= isLocal && new Binder(each).bind("balsa.local", String.class).isBound();
+    }
+    return new Binder(sources, new PropertySourcesPlaceholdersResolver(environment));
+  }
+
   static final class OnClient implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      return mode(context) == Mode.CLIENT;
+      BalsaProperties properties = properties(context.getEnvironment());
+      return !properties.endpoints().isEmpty() && properties.mode() == Mode.CLIENT;
     }
   }
 
   static final class OnMember implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      return mode(context) != Mode.CLIENT;
+      return properties(context.getEnvironment()).endpoints().isEmpty();
     }
   }
 }

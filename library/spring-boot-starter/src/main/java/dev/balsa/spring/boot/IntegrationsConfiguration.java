@@ -19,6 +19,7 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
@@ -98,7 +99,9 @@ class IntegrationsConfiguration {
   @ConditionalOnClass({LockProvider.class, BalsaLockProvider.class})
   @ConditionalOnSingleCandidate(Balsa.class)
   static class ShedLock {
+    /** Lazy, because the constructor calls Balsa, which in a test may be a mock without stubs. */
     @Bean
+    @Lazy
     @ConditionalOnMissingBean(LockProvider.class)
     BalsaLockProvider balsaLockProvider(
         Balsa balsa, BalsaProperties properties, Shutdown shutdown) {
