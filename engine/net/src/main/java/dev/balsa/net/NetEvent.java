@@ -47,10 +47,12 @@ public sealed interface NetEvent {
       implements NetEvent {}
 
   /**
-   * A member is unreachable. Reported on the first failure, and not again until the member has been
-   * reached.
+   * A member is unreachable. Reported on every attempt.
+   *
+   * @param isFirst whether this is the first failure since the member was added or last reached
    */
-  record Unreachable(long member, SocketAddress remote, String text) implements NetEvent {}
+  record Unreachable(long member, SocketAddress remote, String text, boolean isFirst)
+      implements NetEvent {}
 
   /**
    * Messages to a member are being dropped because its send queue is full. Reported once until the

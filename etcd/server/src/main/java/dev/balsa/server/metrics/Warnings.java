@@ -11,7 +11,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -26,7 +25,6 @@ final class Warnings {
   private static final long SLOW_SYNC_NANOS = 1_024_000_000;
 
   private static final Duration REPEAT = Duration.ofMinutes(1);
-  private static final Duration UNREACHABLE = Duration.ofSeconds(5);
   private static final Duration EXPIRY_NOTICE = Duration.ofDays(14);
   private static final Duration EXPIRY_REPEAT = Duration.ofHours(12);
   private static final long SLOW_ROUND_TRIP_MICROS = 1_000_000;
@@ -35,7 +33,6 @@ final class Warnings {
   private final Consumer<String> log;
   private final Map<String, Long> silentUntilNanos = new HashMap<>();
   private final Map<String, Long> reportedCounts = new HashMap<>();
-  private final Map<Long, Long> unreachableSinceNanos = new HashMap<>();
   private long nowNanos;
 
   Warnings(Consumer<String> log) {
@@ -82,19 +79,11 @@ final class Warnings {
   }
 
   void peers(Collection<PeerConnectionStatus> links) {
-    Map<Long, Long> before = Map.copyOf(unreachableSinceNanos);
-    unreachableSinceNanos.clear();
     for (PeerConnectionStatus link : links) {
       String peer =
           "member " + MemberId.text(link.member()) + " at " + HostPort.format(link.address());
-      if (link.state() != PeerConnectionStatus.State.CONNECTED) {
-        long sinceNanos = before.getOrDefault(link.member(), nowNanos);
-        unreachableSinceNanos.put(link.member(), sinceNanos);
-        if (nowNanos - sinceNanos >= UNREACHABLE.toNanos()) {
-          String reason = Objects.requireNonNullElse(link.lastError(), "no response yet");
-          warn(peer, REPEAT, "cannot reach " + peer + ": " + reason);
-        }
-      } else if (link.roundTripMicros() > SLOW_ROUND_TRIP_MICROS) {
+      if (link.state() == PeerConnectionStatus.State.CONNECTED
+          && link.roundTripMicros() > SLOW_ROUND_TRIP_MICROS) {
         long millis = link.roundTripMicros() / 1000;
         warn(peer, REPEAT, "a ping to " + peer + " took " + millis + " ms; check the network");
       }

@@ -46,12 +46,10 @@ class WarningsTest {
   }
 
   @Test
-  void onlyLastingOutagesAndSlowPingsAreReported() {
+  void onlySlowPingsOfConnectedPeersAreReported() {
     assertThat(at(0, () -> peer(State.WAITING, -1))).isEmpty();
     assertThat(at(3, () -> peer(State.CONNECTED, 500))).isEmpty();
-    assertThat(at(6, () -> peer(State.WAITING, 500))).isEmpty();
-    assertThat(at(12, () -> peer(State.CONNECTING, 500)))
-        .isEqualTo("cannot reach member 2 at b:2380: no route");
+    assertThat(at(6, () -> peer(State.WAITING, 1_500_000))).isEmpty();
     assertThat(at(80, () -> peer(State.CONNECTED, 1_500_000))).contains("took 1500 ms");
   }
 
@@ -61,7 +59,7 @@ class WarningsTest {
         () -> {
           warnings.durations(timings.logSyncs(), timings.applies(), 0);
           warnings.quota(85, 100, "grow");
-          peer(State.WAITING, -1);
+          peer(State.CONNECTED, 1_500_000);
         };
     Rounds.Round<List<Long>> incident =
         round -> {
@@ -72,7 +70,7 @@ class WarningsTest {
           assertThat(first).contains("slow fdatasync: 1 ");
           return List.of(first.lines().count(), later.lines().count());
         };
-    assertThat(Rounds.repeat(warnings, incident)).containsExactly(2L, 1L);
+    assertThat(Rounds.repeat(warnings, incident)).containsExactly(3L, 0L);
   }
 
   private void peer(State state, long micros) {

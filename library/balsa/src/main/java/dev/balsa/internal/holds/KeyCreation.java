@@ -18,6 +18,7 @@ import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.log.AsyncLogger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * transaction reads the keys that it starts from. Confined to the waiting thread.
  */
 public final class KeyCreation implements AutoCloseable {
+  private static final System.Logger LOGGER = AsyncLogger.of(KeyCreation.class);
+
   /** The number of keys that the transaction reads. A longer queue needs a separate read. */
   private static final int READ_KEYS_MAX = 16;
 
@@ -85,6 +88,12 @@ public final class KeyCreation implements AutoCloseable {
           pending = null;
         }
         close();
+        // A campaign or a blocked acquisition waits this out, so no caller sees the failure.
+        if (Retries.needsOperator(failure)
+            && context.requests().holdsOutage().failed(context.threads().nanos())) {
+          LOGGER.log(
+              System.Logger.Level.WARNING, "cannot acquire or campaign: " + failure.getMessage());
+        }
         Retries.pauseOrThrow(failure, deadline);
       }
     }
@@ -114,6 +123,7 @@ public final class KeyCreation implements AutoCloseable {
             attempt.lease.use(
                 context.requests().result(attempt::response).about(cache.range())::await);
     pending = null;
+    context.requests().holdsOutage().end();
     ResponseOp last = last(response);
     if (last instanceof RangeResponse read) {
       cache.offer(response.revision(), read);

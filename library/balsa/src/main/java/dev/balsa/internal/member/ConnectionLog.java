@@ -1,5 +1,6 @@
 package dev.balsa.internal.member;
 
+import dev.balsa.internal.backend.Outage;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.LogRateLimiter;
 import dev.balsa.log.directory.MemberId;
@@ -22,13 +23,17 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs connection problems that operators must fix, such as rejected handshakes and unusable
- * certificates, and forwards all events. A repeated rejection is logged only once until the peer
- * connects. Any host can cause inbound rejections, so at most one is logged every ten seconds.
+ * Logs connection problems that operators must fix, such as unreachable peers, rejected handshakes
+ * and unusable certificates, and forwards all events. A repeated failure is logged only once until
+ * the peer connects. Any host can cause inbound rejections, so at most one is logged every ten
+ * seconds.
  */
 final class ConnectionLog implements NetListener {
   private static final System.Logger LOG =
       AsyncLogger.of(ConnectionLog.class.getPackageName() + ".net");
+
+  /** Separate, because the lab shows rejections, but its students stop nodes on purpose. */
+  private static final System.Logger OUTAGE_LOG = AsyncLogger.of(ConnectionLog.class);
 
   /** Limits the remembered rejections, because untrusted clients can claim any member ID. */
   private static final int REMEMBERED_MAX = 100;
@@ -39,6 +44,7 @@ final class ConnectionLog implements NetListener {
   private final LongSupplier nanoClock;
   private final Consumer<String> warnings;
   private final Map<String, String> rejections = new HashMap<>();
+  private final Map<Long, Outage> outages = new HashMap<>();
   private final Set<Long> lost = new HashSet<>();
   private final LogRateLimiter unidentified = new LogRateLimiter();
   private final LogRateLimiter named = new LogRateLimiter();
@@ -73,6 +79,7 @@ final class ConnectionLog implements NetListener {
         rejections.remove(key(made.direction(), made.member(), made.remote()));
         rejections.remove(key(made.direction(), 0, made.remote()));
         if (made.direction() == Direction.OUTBOUND) {
+          outages.remove(made.member());
           boolean again = lost.remove(made.member());
           LOG.log(again ? Level.INFO : Level.DEBUG, line("connected to", made.member()));
         }
@@ -85,6 +92,7 @@ final class ConnectionLog implements NetListener {
               line("lost its connection to", disconnected.member()) + ": " + disconnected.text());
         }
       }
+      case NetEvent.Unreachable unreachable -> log(unreachable);
       case NetEvent.Rejected rejected -> log(rejected);
       // The remedies are in the exception that stops the member, which may rejoin by itself.
       case NetEvent.Fenced fenced ->
@@ -109,6 +117,18 @@ final class ConnectionLog implements NetListener {
     Object peer =
         member == 0 && remote instanceof InetSocketAddress host ? host.getHostString() : member;
     return direction + " " + peer;
+  }
+
+  private void log(NetEvent.Unreachable peer) {
+    Outage outage = outages.computeIfAbsent(peer.member(), member -> new Outage());
+    if (peer.isFirst()) {
+      outage.end(); // The member may have been removed and added again.
+    }
+    if (outage.failed(nanoClock.getAsLong())) {
+      lost.add(peer.member());
+      String where = " at " + HostPort.format(peer.remote()) + ": ";
+      OUTAGE_LOG.log(Level.WARNING, line("cannot reach", peer.member()) + where + peer.text());
+    }
   }
 
   private void log(Rejected rejected) {

@@ -2,9 +2,11 @@ package dev.balsa.internal.remote;
 
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.internal.backend.Outage;
 import dev.balsa.internal.remote.TransportException.Kind;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.log.AsyncLogger;
 import java.time.Duration;
@@ -62,6 +64,11 @@ final class FailoverConnection {
   private final int renewalTimeoutMillis;
   private final FailureDetector calls;
   private final FailureDetector renewals;
+  private final Outage outage = new Outage();
+
+  /** Until the first response, the code that connects the client reports its failures. */
+  private boolean hasConnected;
+
   private Runnable onClusterChange = () -> {};
   private boolean isClosed;
   private volatile @Nullable RuntimeException stopCause;
@@ -115,7 +122,7 @@ final class FailoverConnection {
     loop.when(
         call.start(transport, millis),
         response -> {
-          detector.reset();
+          succeeded(detector);
           result.complete(response);
         },
         failure -> {
@@ -136,7 +143,13 @@ final class FailoverConnection {
 
   /** Records that the server has accepted a watcher. */
   void watchCreated() {
-    calls.reset();
+    succeeded(calls);
+  }
+
+  private void succeeded(FailureDetector detector) {
+    detector.reset();
+    outage.end();
+    hasConnected = true;
   }
 
   void watchFailed(RuntimeException failure) {
@@ -145,6 +158,13 @@ final class FailoverConnection {
 
   private void failed(RuntimeException failure, long sentNanos, FailureDetector detector) {
     Kind kind = kind(failure);
+    boolean isRetried =
+        kind != null || (failure instanceof KvException e && e.error() == KvError.AUTH_FAILED);
+    if (isRetried && hasConnected && !isClosed && outage.failed(threads.nanos())) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "the client cannot use the cluster: " + failure.getMessage());
+    }
     if (kind == Kind.NOT_SENT || kind == Kind.UNKNOWN) {
       detector.failed(sentNanos);
       return;

@@ -6,6 +6,7 @@ import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.backend.ErrorContext;
 import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.backend.Outage;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.threads.ApplicationThreads;
@@ -48,6 +49,7 @@ public final class Requests implements StoreRequests {
 
   private final Set<CompletableFuture<?>> asyncWrites = ConcurrentHashMap.newKeySet();
   private final AtomicInteger waitingListeners = new AtomicInteger();
+  private final Outage holdsOutage = new Outage();
 
   public Requests(Backend backend) {
     this.backend = backend;
@@ -66,6 +68,11 @@ public final class Requests implements StoreRequests {
   /** Returns the {@link Workers} of this instance. */
   public Executor workers() {
     return workers;
+  }
+
+  /** Returns the outage during which this instance cannot create the keys of its holds. */
+  public Outage holdsOutage() {
+    return holdsOutage;
   }
 
   /** Returns the listeners that end when this instance begins to close. */

@@ -2,24 +2,34 @@ package dev.balsa.internal.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.Balsa;
+import dev.balsa.log.AsyncLogger;
 import dev.balsa.net.NetEvent;
 import dev.balsa.net.NetEvent.Direction;
 import dev.balsa.net.NetEvent.Rejected;
 import dev.balsa.node.admission.RejectionReason;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.Ports;
 import dev.balsa.testing.Rounds;
+import dev.balsa.testing.Seeds;
+import dev.balsa.testing.SystemTest;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests the rate limiting of log lines for rejected connections, with a fake clock. */
+/** Tests which failed connections are logged, and how often. */
 class ConnectionLogTest {
-  private final List<String> lines = new ArrayList<>();
+  private final List<String> lines = new CopyOnWriteArrayList<>();
   private long nowNanos = 42;
 
   private final ConnectionLog log =
@@ -74,6 +84,52 @@ class ConnectionLogTest {
           return Rounds.drain(lines).size();
         };
     assertThat(Rounds.repeat(log, outage)).isEqualTo(1);
+  }
+
+  @Test
+  void anUnreachablePeerIsLoggedOnceIfItsOutageLasts() {
+    Random random = new Random(Seeds.FIRST);
+    var remote = InetSocketAddress.createUnresolved("b", 2380);
+    whileCapturing(() -> {
+      for (int outage = 0; outage < 100; outage++) {
+        int seconds = random.nextInt(25);
+        for (int second = 0; second <= seconds; second++) {
+          log.on(new NetEvent.Unreachable(2, remote, "no route", second == 0));
+          nowNanos += TimeUnit.SECONDS.toNanos(1);
+        }
+        if (random.nextBoolean()) { // Otherwise, the member is removed and added again.
+          log.on(new NetEvent.Connected(2, Direction.OUTBOUND, remote));
+        }
+        AsyncLogger.flush(Await.TIMEOUT.toMillis());
+        assertThat(Rounds.drain(lines))
+            .hasSize(seconds < 10 ? 0 : 1)
+            .allMatch("member 1 cannot reach member 2 at b:2380: no route"::equals);
+      }
+    });
+  }
+
+  @Test
+  @SystemTest
+  void anEmbeddedMemberNamesAMisspelledPeer(@TempDir Path directory) {
+    String peer = "no-such-host.invalid:7002";
+    var builder = Balsa.builder().members("127.0.0.1:" + Ports.reserve(), peer).id(1);
+    whileCapturing(() -> {
+      try (var member = builder.insecurePlaintext().directory(directory).start()) {
+        Await.until(member + " logs its peer", () -> !lines.isEmpty());
+      }
+    });
+    assertThat(lines).singleElement().asString().contains(peer, "unknown host");
+  }
+
+  private void whileCapturing(Runnable action) {
+    Logger logger = Logger.getLogger(ConnectionLog.class.getPackageName());
+    logger.setFilter(
+        line -> !(line.getMessage().contains("cannot reach") && lines.add(line.getMessage())));
+    try {
+      action.run();
+    } finally {
+      logger.setFilter(null);
+    }
   }
 
   @Test

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests what a lazy client and its libraries log while the cluster is unreachable. */
+/** Tests what a client and its libraries log while the cluster is unreachable. */
 @SystemTest
 class OutageLogTest {
   private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(250);
@@ -135,6 +135,22 @@ class OutageLogTest {
     try (EmbeddedMember member = pair.directory(directory).start(1);
         ClientPort port = ClientPort.open(member, new InetSocketAddress(LOOPBACK, 0))) {
       assertWarnsOnce(lazy("127.0.0.1:" + port.address().getPort()));
+    }
+  }
+
+  @Test
+  void aConnectedClientNamesTheEndpointThatItHasLost(@TempDir Path directory) throws IOException {
+    var address = new InetSocketAddress(LOOPBACK, Ports.reserve());
+    String endpoint = "127.0.0.1:" + address.getPort();
+    try (EmbeddedMember member =
+        MemberConfig.at("127.0.0.1:" + Ports.reserve()).directory(directory).start(1)) {
+      ClientPort port = ClientPort.open(member, address);
+      try (Balsa client = Balsa.client(endpoint).connect()) {
+        client.map("m", Long.class).listen(change -> {});
+        port.close();
+        Await.until("there is a warning", () -> !logged.isEmpty());
+        assertThat(logged).singleElement().asString().contains("cannot use the cluster", endpoint);
+      }
     }
   }
 

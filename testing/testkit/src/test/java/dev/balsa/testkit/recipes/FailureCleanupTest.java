@@ -537,6 +537,56 @@ class FailureCleanupTest {
     assertThat(election.waitUntilLeader(ofSeconds(30))).isNotNull();
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"NO_SPACE", "TOO_MANY_LEASES", "LEASES_FULL", "AUTH_FAILED"})
+  void aCampaignLogsEachLastingFailureOnce(KvError error) throws Exception {
+    LeaderElection election = plantedElection().campaign();
+    election.waitUntilLeader();
+    for (int outage = 0; outage < 2; outage++) {
+      grantError = error;
+      List<String> lines =
+          logged(
+              "dev.balsa.internal.holds",
+              () -> {
+                loseLease();
+                cluster.advance(ofSeconds(40));
+              });
+      assertThat(lines).filteredOn(line -> line.startsWith("cannot acquire")).hasSize(1);
+      grantError = null;
+      assertThat(election.waitUntilLeader(ofSeconds(30))).isNotNull();
+    }
+  }
+
+  @Test
+  void aClientLogsEachLastingOutageOnce() throws Exception {
+    client.election("e").campaign().waitUntilLeader();
+    for (int seconds : new int[] {4, 60, 4, 4, 4, 30}) {
+      List<String> lines =
+          logged(
+              "dev.balsa.internal.remote",
+              () -> {
+                cluster.isolate(client);
+                cluster.advance(ofSeconds(seconds));
+                cluster.heal();
+                cluster.advance(ofSeconds(10));
+              });
+      assertThat(lines).as("after %d s", seconds).hasSize(seconds > 10 ? 1 : 0);
+    }
+  }
+
+  private static List<String> logged(String name, Runnable action) {
+    List<String> lines = new ArrayList<>();
+    Logger logger = Logger.getLogger(name);
+    logger.setFilter(line -> !lines.add(line.getMessage()));
+    try {
+      action.run();
+      AsyncLogger.flush(Await.TIMEOUT.toMillis());
+      return lines;
+    } finally {
+      logger.setFilter(null);
+    }
+  }
+
   @Test
   void backgroundWorkWaitsOutFailedLoginOfItsFirstRequest() {
     List<String> logged = new ArrayList<>();
