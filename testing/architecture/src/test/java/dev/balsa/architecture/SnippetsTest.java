@@ -158,7 +158,7 @@ final class SnippetsTest {
 
   /** Compiles each block as a file, as classes, as methods or as statements. */
   private String guideErrors(Map<String, String> pages) throws IOException {
-    String imports = imports(GUIDE_PACKAGES) + SPRING_IMPORTS;
+    String imports = imports(GUIDE_PACKAGES);
     List<Path> files = new ArrayList<>();
     files.add(Files.writeString(directory.resolve("GuideContext.java"), imports + GUIDE_CONTEXT));
     for (var page : pages.entrySet()) {
@@ -170,10 +170,11 @@ final class SnippetsTest {
             code.matches("(?s)(@|class |public ).*")
                 ? code
                 : "void run() throws Exception {\n" + code + "}";
+        String header = code.contains("@Bean") ? imports + SPRING_IMPORTS : imports;
         String source =
             code.startsWith("import ")
                 ? code
-                : imports + "class " + name + " extends GuideContext {\n" + members + "}";
+                : header + "class " + name + " extends GuideContext {\n" + members + "}";
         files.add(Files.writeString(directory.resolve(name + ".java"), source));
       }
     }
