@@ -47,7 +47,7 @@ final class Scheduler {
     this.balsa = balsa;
     this.name = name;
     this.handler = handler;
-    this.terminated = balsa.terminated();
+    this.terminated = balsa.terminated().copy();
   }
 
   static void submit(Balsa balsa, String job) {

@@ -477,7 +477,11 @@ public interface Balsa extends AutoCloseable {
    * dev.balsa.exception.BalsaStartException} if it is fenced or too old for the cluster, and if the
    * cluster rejects a {@linkplain ClientBuilder#lazy lazy} client. Dependent actions may block.
    *
-   * @return a new future; completing or canceling it has no effect on this instance
+   * <p>All callers share the future, so polling it keeps no memory, and completing or canceling it
+   * has no effect. Its {@code copy}, {@code orTimeout} and {@code completeOnTimeout} return a new
+   * future, which belongs to the caller.
+   *
+   * @return the future
    */
   CompletableFuture<@Nullable Void> terminated();
 

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 public abstract sealed class BalsaException extends RuntimeException
     permits RequestFailedException,
         LockLostException,
+        HoldEndedException,
         CodecException,
         MachineException,
         BalsaStartException {

@@ -1,6 +1,10 @@
 package dev.balsa.exception;
 
-/** Thrown when a caller relies on a {@code Hold} that was lost, which another may now have. */
+/**
+ * Thrown by a transaction that requires a {@code Hold} that has ended. The transaction has written
+ * nothing, so it is safe to repeat it with a new hold. All other calls report a loss with {@link
+ * HoldEndedException}, because they can follow a commit.
+ */
 public final class LockLostException extends BalsaException {
   private static final long serialVersionUID = 1;
 

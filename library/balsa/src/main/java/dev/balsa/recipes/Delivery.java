@@ -32,7 +32,7 @@ public interface Delivery<T> extends Hold {
    * Removes the element from the queue and ends this delivery. {@link Transaction#done} does the
    * same atomically with other writes.
    *
-   * @throws dev.balsa.exception.LockLostException if the delivery has ended; the element is not
+   * @throws dev.balsa.exception.HoldEndedException if the delivery has ended; the element is not
    *     removed
    * @throws dev.balsa.exception.RequestFailedException if the request fails
    */
@@ -47,7 +47,7 @@ public interface Delivery<T> extends Hold {
    * @param delay the minimum delay, which is normally exceeded by up to 2 seconds plus 1%; with
    *     zero or less, the element is available at once, at its old position
    * @throws IllegalArgumentException if the delay is longer than 100 years
-   * @throws dev.balsa.exception.LockLostException if the delivery has ended
+   * @throws dev.balsa.exception.HoldEndedException if the delivery has ended
    * @throws dev.balsa.exception.RequestFailedException if a request fails; the delivery ends, and
    *     the element may be delivered again without a delay
    */
@@ -59,8 +59,8 @@ public interface Delivery<T> extends Hold {
    * the first attempt, and doubles with each further one up to 64 seconds. If the delay cannot be
    * stored, for example because the store is full, the element is released without one.
    *
-   * @throws dev.balsa.exception.LockLostException if the delivery was lost, so another consumer may
-   *     have received it
+   * @throws dev.balsa.exception.HoldEndedException if the delivery was lost, so another consumer
+   *     may have received it
    */
   @Override
   void close();

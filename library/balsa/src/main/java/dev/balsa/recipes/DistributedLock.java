@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * thread ends, the lock is released within a third of the lease's TTL. In contrast, {@link
  * #acquire} returns a {@link Hold}, which belongs to no thread and is not reentrant.
  *
- * <p>Reentering a lock that has been lost throws {@link dev.balsa.exception.LockLostException}.
+ * <p>Reentering a lock that has been lost throws {@link dev.balsa.exception.HoldEndedException}.
  * Once that exception or {@link #isHeldByCurrentThread} has told a thread of the loss, it need not
  * call {@link #unlock}: its next attempt acquires the lock anew, with a hold count of one.
  *
@@ -124,7 +124,9 @@ public interface DistributedLock extends Lock {
    * Decrements the hold count, and releases the lock like {@link Hold#close} if it reaches zero.
    *
    * @throws IllegalMonitorStateException if the current thread has not locked this lock
-   * @throws dev.balsa.exception.LockLostException if the count reaches zero and the lock was lost
+   * @throws dev.balsa.exception.HoldEndedException if the count reaches zero and the lock was lost,
+   *     unless a transaction has already reported the loss, so that a {@code finally} block does
+   *     not replace its exception
    */
   @Override
   void unlock();

@@ -60,8 +60,8 @@ public interface Hold extends AutoCloseable {
    * the request timeout, the release continues in the background. Waits up to a second for a
    * running {@link #onLost} action. Further calls have no effect.
    *
-   * @throws dev.balsa.exception.LockLostException if the hold was lost, so another process may have
-   *     acquired it
+   * @throws dev.balsa.exception.HoldEndedException if the hold was lost, so another process may
+   *     have acquired it; transactions that have committed remain in effect
    */
   @Override
   void close();

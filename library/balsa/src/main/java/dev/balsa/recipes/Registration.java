@@ -54,7 +54,7 @@ public interface Registration<V> extends AutoCloseable {
    * The hold is then lost, and the entry is removed as soon as that is permitted. Dependent actions
    * may block.
    *
-   * @return a new future; completing or canceling it has no effect on this registration
+   * @return a future that callers share, like that of {@link dev.balsa.Balsa#terminated}
    */
   CompletableFuture<@Nullable Void> terminated();
 

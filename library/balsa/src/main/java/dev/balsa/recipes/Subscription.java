@@ -26,7 +26,7 @@ public interface Subscription extends AutoCloseable {
    * lost its permission to read a map or an election, or if an {@code onLost} action throws.
    * Dependent actions may block.
    *
-   * @return a new future; completing or canceling it has no effect on this subscription
+   * @return a future that callers share, like that of {@link dev.balsa.Balsa#terminated}
    */
   CompletableFuture<@Nullable Void> terminated();
 

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.Balsa;
-import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.HoldEndedException;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.Hold;
@@ -49,7 +49,7 @@ interface ClosingContract extends Deployment {
     public void close() {
       try {
         source.close();
-      } catch (LockLostException expected) {
+      } catch (HoldEndedException expected) {
         // The loss is the event.
       } catch (Exception e) {
         throw new AssertionError(e);

@@ -165,12 +165,16 @@ final class SimulatedThreads implements ApplicationThreads {
 
     @Override
     public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
-      return unlessDone(unit.toNanos(timeout), () -> completeExceptionally(new TimeoutException()));
+      return isShared
+          ? super.orTimeout(timeout, unit)
+          : unlessDone(unit.toNanos(timeout), () -> completeExceptionally(new TimeoutException()));
     }
 
     @Override
     public CompletableFuture<T> completeOnTimeout(T value, long timeout, TimeUnit unit) {
-      return unlessDone(unit.toNanos(timeout), () -> complete(value));
+      return isShared
+          ? super.completeOnTimeout(value, timeout, unit)
+          : unlessDone(unit.toNanos(timeout), () -> complete(value));
     }
 
     /** Runs the action on a thread of the process, because dependent stages may block. */
@@ -196,6 +200,7 @@ final class SimulatedThreads implements ApplicationThreads {
     public T get(long timeout, TimeUnit unit)
         throws InterruptedException, ExecutionException, TimeoutException {
       NonBlocking.check();
+      isObserved = true;
       if (!scheduler.await(member, this, unit.toNanos(timeout))) {
         throw new TimeoutException();
       }

@@ -247,8 +247,16 @@ final class ThreadScheduler {
       waiting.add(applicationThread);
     }
     isInside = true;
+    // Completing this removes the wait from a future that outlives it.
+    CompletableFuture<Boolean> left = new CompletableFuture<>();
     try {
-      var unused = future.whenComplete((result, thrown) -> wake(applicationThread));
+      var unused =
+          CompletableFuture.anyOf(future, left)
+              .whenComplete((result, thrown) -> {
+                if (!left.isDone()) {
+                  wake(applicationThread);
+                }
+              });
       if (isLimited || !isOwn) {
         world.at(untilNanos, () -> wake(applicationThread));
       }
@@ -258,6 +266,7 @@ final class ThreadScheduler {
       synchronized (this) {
         waiting.remove(applicationThread);
       }
+      left.complete(true);
     }
     if (isOver) {
       throwFailure();

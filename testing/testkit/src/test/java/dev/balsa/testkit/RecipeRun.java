@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.Balsa;
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.LockLostException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.member.EmbeddedMember;
@@ -404,7 +405,10 @@ public final class RecipeRun implements AutoCloseable {
           step.run(program);
           steps++;
         }
-      } catch (RequestFailedException | LockLostException | TimeoutException allowed) {
+      } catch (RequestFailedException
+          | LockLostException
+          | HoldEndedException
+          | TimeoutException allowed) {
         // Each model accounts for the effects of a failed step.
       } catch (InterruptedException | IllegalStateException closed) {
         check(!program.isAlive, "only closing an instance causes " + closed);

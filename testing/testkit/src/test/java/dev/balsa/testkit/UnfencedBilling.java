@@ -1,6 +1,7 @@
 package dev.balsa.testkit;
 
 import dev.balsa.Balsa;
+import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.LockLostException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.recipes.DistributedValue;
@@ -16,7 +17,7 @@ class UnfencedBilling {
         int number = nextNumber(balsa, hold);
         System.out.println("mailing invoice " + number);
         mailed.add(number);
-      } catch (RequestFailedException | LockLostException failure) {
+      } catch (RequestFailedException | LockLostException | HoldEndedException failure) {
         System.out.println("retrying after " + failure.getClass().getSimpleName());
       }
       balsa.sleep(Duration.ofSeconds(2));

@@ -54,9 +54,7 @@ public final class IdBlocks implements IdGenerator {
       // Unlike other writes, this one is allowed in a transaction: a retry only skips IDs.
       var reservation = requests.write(new AddRequest(key, BLOCK), AddResponse.class);
       long end = requests.result(reservation::send).await().sum() + 1;
-      Block fetched = new Block(new AtomicLong(end - BLOCK), end);
-      // If two blocks were fetched concurrently, discard the lower one so that IDs keep increasing.
-      block.accumulateAndGet(fetched, (now, next) -> next.end() > now.end() ? next : now);
+      block.set(new Block(new AtomicLong(end - BLOCK), end));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.balsa.internal.data;
 
+import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.LockLostException;
 import dev.balsa.internal.holds.LeasedKey;
 import dev.balsa.internal.requests.StoreRequests;
@@ -50,7 +51,7 @@ public final class TransactionAttempt implements Transaction {
     if (!(Objects.requireNonNull(hold, "hold") instanceof LeasedKey key)) {
       throw new IllegalArgumentException("hold was not created by Balsa: " + hold);
     }
-    recordLoss(() -> key.requireIn(requests));
+    recordLoss(key, () -> key.requireIn(requests));
     required.add(key);
   }
 
@@ -61,18 +62,19 @@ public final class TransactionAttempt implements Transaction {
       throw new IllegalArgumentException("delivery was not created by Balsa: " + delivery);
     }
     if (!deliveries.contains(key)) {
-      recordLoss(() -> element.doneIn(requests));
+      recordLoss(key, () -> element.doneIn(requests));
       deliveries.add(key);
       required.add(key);
     }
   }
 
-  private void recordLoss(Runnable requirement) {
+  private void recordLoss(LeasedKey key, Runnable requirement) {
     try {
       requirement.run();
-    } catch (LockLostException lost) {
-      loss = lost;
-      throw lost;
+    } catch (HoldEndedException ended) {
+      key.hasFailedTransaction = true;
+      loss = new LockLostException(ended.getMessage() + "; the transaction wrote nothing");
+      throw loss;
     }
   }
 
@@ -95,7 +97,7 @@ public final class TransactionAttempt implements Transaction {
     if (!isDone) {
       // Report a lost hold now, because after a long pause there is no time left for a retry to
       // detect it.
-      required.forEach(LeasedKey::requireHeld);
+      required.forEach(key -> recordLoss(key, key::requireHeld));
     }
     return isDone;
   }

@@ -1,7 +1,7 @@
 package dev.balsa.internal.holds;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.requests.PendingResult;
 import dev.balsa.internal.requests.Retries;
@@ -61,6 +61,9 @@ public class LeasedKey implements Hold {
   private volatile boolean isDeleting;
 
   private volatile boolean isReleasing;
+
+  /** Whether a transaction has failed because this hold had ended. */
+  public volatile boolean hasFailedTransaction;
 
   public LeasedKey(KeyCache cache, GrantedLease lease, Bytes key, long token, Signal changed) {
     this.context = cache.context;
@@ -184,7 +187,7 @@ public class LeasedKey implements Hold {
   /**
    * Checks that the key is still held.
    *
-   * @throws LockLostException if it is not
+   * @throws HoldEndedException if it is not
    */
   public final void requireHeld() {
     if (!isOpen()) {
@@ -195,15 +198,15 @@ public class LeasedKey implements Hold {
   /**
    * Makes a transaction conditional on the existence of this key.
    *
-   * @throws LockLostException if the key is no longer held
+   * @throws HoldEndedException if the key is no longer held
    */
   public final void requireIn(TransactionRequests transaction) {
     requireHeld();
     transaction.require(exists());
   }
 
-  public final LockLostException ended(String reason) {
-    return new LockLostException(this + " is no longer valid: " + reason);
+  public final HoldEndedException ended(String reason) {
+    return new HoldEndedException(this + " is no longer valid: " + reason);
   }
 
   @Override
@@ -349,7 +352,7 @@ public class LeasedKey implements Hold {
   /**
    * Replaces the value, and retries in the background if the cluster does not respond.
    *
-   * @throws LockLostException if the key is no longer held
+   * @throws HoldEndedException if the key is no longer held
    */
   public final void rewrite(String value) {
     requireHeld();

@@ -77,7 +77,7 @@ public final class ThreadHolds {
   /**
    * Forgets a lost lock before the thread acquires it again.
    *
-   * @throws dev.balsa.exception.LockLostException instead, if the thread has not been told of the
+   * @throws dev.balsa.exception.HoldEndedException instead, if the thread has not been told of the
    *     loss, because it then believes that it is reentering the lock
    */
   public void forgetIfLost(Bytes prefix) {

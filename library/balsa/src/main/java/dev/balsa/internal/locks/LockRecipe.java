@@ -1,6 +1,7 @@
 package dev.balsa.internal.locks;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.HoldEndedException;
 import dev.balsa.internal.holds.Acquisition;
 import dev.balsa.internal.holds.KeyCreation;
 import dev.balsa.internal.holds.LeasedKey;
@@ -139,11 +140,18 @@ public record LockRecipe(RecipeContext context, Bytes prefix, LockMode mode)
     if (holdCount() > 0) {
       return;
     }
-    if (!context.threadHolds().isEntered(prefix)) {
-      hold.close();
-    } else if (mode == LockMode.WRITE) {
-      // The key keeps its place, so no waiting writer can come between the two modes.
-      hold.rewrite(WaitQueue.READ + context.address());
+    try {
+      if (!context.threadHolds().isEntered(prefix)) {
+        hold.close();
+      } else if (mode == LockMode.WRITE) {
+        // The key keeps its place, so no waiting writer can come between the two modes.
+        hold.rewrite(WaitQueue.READ + context.address());
+      }
+    } catch (HoldEndedException ended) {
+      // In a finally block, this would replace the transaction's exception, which permits a retry.
+      if (!hold.hasFailedTransaction) {
+        throw ended;
+      }
     }
   }
 

@@ -17,6 +17,7 @@ import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.LeaderCallbacks;
 import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.internal.threads.RetriedCode;
+import dev.balsa.internal.threads.Termination;
 import dev.balsa.kv.Store;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.backup.LogBackup;
@@ -62,7 +63,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   private final LocalBackend backend;
   private final MembershipChanges changes;
   private final RequestObservers observers;
-  private final CompletableFuture<@Nullable Void> terminated = requests.threads().future();
+  private final Termination terminated = new Termination(requests.threads(), Runnable::run);
 
   private EmbeddedMember(
       MemberConfig cluster,
@@ -447,7 +448,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
 
   @Override
   public CompletableFuture<@Nullable Void> terminated() {
-    return terminated.copy();
+    return terminated.shared();
   }
 
   /** Returns whether this member has ever been connected to one with the given number. */

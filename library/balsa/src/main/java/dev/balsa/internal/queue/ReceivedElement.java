@@ -2,7 +2,7 @@ package dev.balsa.internal.queue;
 
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
-import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.data.TransactionalDelivery;
@@ -165,7 +165,7 @@ public final class ReceivedElement<T> extends LeasedKey
     });
   }
 
-  private LockLostException rejected() {
+  private HoldEndedException rejected() {
     requireHeld();
     abandon();
     return ended(CHANGED);

@@ -12,6 +12,7 @@ import dev.balsa.internal.threads.CallbackList;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.internal.threads.RetriedCode;
+import dev.balsa.internal.threads.Termination;
 import dev.balsa.internal.threads.Uninterruptibly;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.Registration;
@@ -25,7 +26,7 @@ final class KeyRegistration<V> implements Registration<V> {
   private final RecipeContext context;
   private final RegisteredKey key;
   private final Codec<V> codec;
-  private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+  private final Termination ended;
 
   /** The loss actions of all its holds, of which the earlier ones may still be running. */
   private final CallbackList<Runnable> lossActions;
@@ -42,6 +43,7 @@ final class KeyRegistration<V> implements Registration<V> {
   KeyRegistration(RegisteredKey key, Codec<V> codec, Bytes value, boolean waits) {
     this.context = key.map.context;
     this.lossActions = new CallbackList<>(context.lossActions());
+    this.ended = new Termination(context.threads(), context.threads().completions());
     this.key = key;
     this.codec = codec;
     this.value = value;
@@ -165,7 +167,7 @@ final class KeyRegistration<V> implements Registration<V> {
 
   @Override
   public CompletableFuture<@Nullable Void> terminated() {
-    return context.threads().<@Nullable Void, @Nullable Void>after(ended, nothing -> null);
+    return ended.shared();
   }
 
   @Override

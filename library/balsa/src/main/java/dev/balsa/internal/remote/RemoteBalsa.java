@@ -7,6 +7,7 @@ import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.RetriedCode;
+import dev.balsa.internal.threads.Termination;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.telemetry.RequestObserver;
 import java.time.Duration;
@@ -19,7 +20,7 @@ public final class RemoteBalsa extends BalsaInstance {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final RemoteBackend backend;
-  private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<>();
+  private final Termination terminated;
 
   /** Creates a client that owns the transport. It sends no request until it is used. */
   public RemoteBalsa(
@@ -30,6 +31,7 @@ public final class RemoteBalsa extends BalsaInstance {
   private RemoteBalsa(RemoteBackend backend, RemoteSettings settings) {
     super(backend, settings.namespace(), null, settings.leaseSeconds(), settings.name());
     this.backend = backend;
+    this.terminated = new Termination(backend.threads(), backend.threads().completions());
   }
 
   public RemoteBackend backend() {
@@ -73,7 +75,7 @@ public final class RemoteBalsa extends BalsaInstance {
 
   @Override
   public CompletableFuture<@Nullable Void> terminated() {
-    return backend.threads().<@Nullable Void, @Nullable Void>after(terminated, nothing -> null);
+    return terminated.shared();
   }
 
   /** Stops a client that has found out after its creation that it cannot use the cluster. */

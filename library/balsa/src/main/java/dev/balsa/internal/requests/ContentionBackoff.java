@@ -1,15 +1,24 @@
 package dev.balsa.internal.requests;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RejectedException.Reason;
 import dev.balsa.internal.backend.Backend;
+import dev.balsa.internal.backend.ErrorContext;
 import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
-import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /** Provides fairness among processes that contend for a key with read-modify-write operations. */
@@ -30,14 +39,16 @@ public final class ContentionBackoff {
    * Losers learn of their loss together, and the one nearest to the leader would win each retry. So
    * a call yields briefly after its first losses, and one that has lost more often goes first.
    *
-   * Only fairness depends on this. A call that waits too long proceeds without the slot, so
-   * functions that modify other keys cannot deadlock.
+   * The lines cannot deadlock. Each key has its own, and the function of compute, which runs while
+   * its call is first in line, cannot update another key (see RetriedCode). It can only wait for an
+   * ID generator, whose calls wait for no further line. A function that waits for the application's
+   * own locks delays other calls on its key until their deadlines.
    */
 
-  /** Keys that share a slot wait for each other, which affects only latency. */
+  /** Keys that share a slot forget each other's wins, which affects only fairness. */
   private static final int SLOTS = 64;
 
-  private static final long WAIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long SIGNAL_WAIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(400);
 
   /**
@@ -61,7 +72,10 @@ public final class ContentionBackoff {
 
   private final Backend backend;
   private final ApplicationThreads threads;
-  private final Slot[] slots = new Slot[SLOTS];
+  private final AtomicReferenceArray<@Nullable Win> wins = new AtomicReferenceArray<>(SLOTS);
+
+  /** The calls on each key in order of arrival. The first has the permit. Guarded by this. */
+  private final Map<Bytes, SequencedSet<CompletableFuture<Boolean>>> lines = new HashMap<>();
 
   /**
    * The last successful write of this process in a slot.
@@ -73,44 +87,9 @@ public final class ContentionBackoff {
    */
   private record Win(Bytes key, long version, long pauseNanos, long untilNanos, long checkNanos) {}
 
-  private static final class Slot {
-    private final ArrayDeque<CompletableFuture<Slot>> waiting = new ArrayDeque<>();
-    private boolean isTaken;
-    private volatile @Nullable Thread holder;
-    private volatile @Nullable Win win;
-
-    /** Returns a future that completes when the caller acquires the slot. */
-    synchronized CompletableFuture<Slot> enter() {
-      if (!isTaken) {
-        isTaken = true;
-        return CompletableFuture.completedFuture(this);
-      }
-      CompletableFuture<Slot> acquired = new CompletableFuture<>();
-      waiting.add(acquired);
-      return acquired;
-    }
-
-    /** Cancels a wait. Returns false if the slot was acquired concurrently. */
-    synchronized boolean leave(CompletableFuture<Slot> acquired) {
-      return acquired.cancel(false);
-    }
-
-    /** Releases the slot to the next waiter. */
-    synchronized void next() {
-      CompletableFuture<Slot> acquired = waiting.poll();
-      while (acquired != null && !acquired.complete(this)) {
-        acquired = waiting.poll();
-      }
-      isTaken = acquired != null;
-    }
-  }
-
   public ContentionBackoff(Backend backend) {
     this.backend = backend;
     this.threads = backend.threads();
-    for (int i = 0; i < SLOTS; i++) {
-      slots[i] = new Slot();
-    }
   }
 
   private static long signalId(Bytes key) {
@@ -122,41 +101,65 @@ public final class ContentionBackoff {
     // Only a renewal can look for a lease without being rejected.
     CompletableFuture<Boolean> found =
         backend.renew(signalId(key)).handle((seconds, failure) -> failure == null && seconds > 0);
-    if (!await(found, WAIT_NANOS_MAX) || !found.getNow(false)) {
+    if (!await(found, SIGNAL_WAIT_NANOS_MAX) || !found.getNow(false)) {
       return false;
     }
     var unused = backend.writeIdempotent(new LeaseRevokeRequest(signalId(key)));
     return true;
   }
 
-  private Slot slot(Bytes key) {
-    return slots[Math.floorMod(key.hashCode(), SLOTS)];
+  private static int slot(Bytes key) {
+    return Math.floorMod(key.hashCode(), SLOTS);
   }
 
   private @Nullable Win lastWin(Bytes key) {
-    Win win = slot(key).win;
+    Win win = wins.get(slot(key));
     return win != null && win.key().equals(key) ? win : null;
   }
 
-  /** Waits for the key's slot. A nested call on the same thread proceeds immediately. */
-  public Permit acquire(Bytes key) {
-    Slot slot = slot(key);
-    if (Thread.currentThread().equals(slot.holder) || !enter(slot)) {
-      return new Permit(null);
+  /**
+   * Waits until the earlier calls of this process on a key have ended.
+   *
+   * @throws RejectedException if the deadline passes or the thread is interrupted first
+   */
+  Permit acquire(Bytes key, long deadlineNanos) {
+    // A wait that throws would leave this call in line forever.
+    NonBlocking.check();
+    CompletableFuture<Boolean> first = enter(key);
+    if (!first.isDone() && !await(first, deadlineNanos - threads.nanos())) {
+      leave(key, first);
+      throw new RejectedException(
+          Thread.currentThread().isInterrupted() ? Reason.INTERRUPTED : Reason.CONFLICT,
+          "stopped waiting for earlier updates of this instance; it is safe to retry"
+              + ErrorContext.of(key));
     }
-    slot.holder = Thread.currentThread();
     awaitPause(key);
-    return new Permit(slot);
+    return new Permit(() -> leave(key, first));
   }
 
   /** Returns a permit without waiting, for a call that does not know its key in advance. */
   public Permit immediatePermit() {
-    return new Permit(null);
+    return new Permit(() -> {});
   }
 
-  private boolean enter(Slot slot) {
-    CompletableFuture<Slot> acquired = slot.enter();
-    return await(acquired, WAIT_NANOS_MAX) || !slot.leave(acquired);
+  /** Returns a future that completes when the caller is first in line. */
+  private synchronized CompletableFuture<Boolean> enter(Bytes key) {
+    var line = lines.computeIfAbsent(key, absent -> new LinkedHashSet<>());
+    CompletableFuture<Boolean> first = new CompletableFuture<>();
+    line.add(first);
+    line.getFirst().complete(true);
+    return first;
+  }
+
+  @SuppressWarnings("CollectionUndefinedEquality") // The line compares futures by identity.
+  private synchronized void leave(Bytes key, CompletableFuture<Boolean> first) {
+    var line = Objects.requireNonNull(lines.get(key));
+    line.remove(first);
+    if (line.isEmpty()) {
+      lines.remove(key);
+    } else {
+      line.getFirst().complete(true);
+    }
   }
 
   /** Waits while this process leaves a key to others. */
@@ -179,12 +182,12 @@ public final class ContentionBackoff {
 
   /** One read-modify-write call, including its retries. */
   public final class Permit implements AutoCloseable {
-    private final @Nullable Slot held;
+    private final Runnable release;
     private long attemptNanos = threads.nanos();
     private int losses;
 
-    private Permit(@Nullable Slot held) {
-      this.held = held;
+    private Permit(Runnable release) {
+      this.release = release;
     }
 
     /**
@@ -232,15 +235,12 @@ public final class ContentionBackoff {
         sleepNanos = new SplittableRandom(nowNanos).nextLong(pauseNanos + 1);
         checkNanos = nowNanos;
       }
-      slot(key).win = new Win(key, version + 1, pauseNanos, nowNanos + sleepNanos, checkNanos);
+      wins.set(slot(key), new Win(key, version + 1, pauseNanos, nowNanos + sleepNanos, checkNanos));
     }
 
     @Override
     public void close() {
-      if (held != null) {
-        held.holder = null;
-        held.next();
-      }
+      release.run();
     }
   }
 }

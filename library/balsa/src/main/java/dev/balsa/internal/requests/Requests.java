@@ -197,7 +197,7 @@ public final class Requests implements StoreRequests {
 
   @Override
   public ContentionBackoff.Permit acquirePermit(Bytes key) {
-    return backoff.acquire(key);
+    return backoff.acquire(key, deadlineNanos());
   }
 
   public ContentionBackoff backoff() {

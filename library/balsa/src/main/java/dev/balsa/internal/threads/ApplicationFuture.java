@@ -3,6 +3,7 @@ package dev.balsa.internal.threads;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,6 +19,9 @@ public class ApplicationFuture<T extends @Nullable Object> extends CompletableFu
   protected volatile boolean isObserved;
 
   private final AtomicInteger unobservingDependents = new AtomicInteger();
+
+  /** Whether several callers have this future, so that only {@link #settle} completes it. */
+  protected volatile boolean isShared;
 
   private volatile @Nullable Supplier<Throwable> cancellationCause;
 
@@ -35,7 +39,66 @@ public class ApplicationFuture<T extends @Nullable Object> extends CompletableFu
     if (cause != null) {
       completeExceptionally(new CancellationException().initCause(cause.get()));
     }
-    return super.cancel(mayInterruptIfRunning);
+    return !isShared && super.cancel(mayInterruptIfRunning);
+  }
+
+  /** Completes this future even if it is shared, and runs the actions that no thread has taken. */
+  final void settle(T value, @Nullable Throwable failure) {
+    var unused = failure == null ? super.complete(value) : super.completeExceptionally(failure);
+  }
+
+  @Override
+  public boolean complete(T value) {
+    return !isShared && super.complete(value);
+  }
+
+  @Override
+  public boolean completeExceptionally(Throwable failure) {
+    return !isShared && super.completeExceptionally(failure);
+  }
+
+  @Override
+  public void obtrudeValue(T value) {
+    if (!isShared) {
+      super.obtrudeValue(value);
+    }
+  }
+
+  @Override
+  public void obtrudeException(Throwable failure) {
+    if (!isShared) {
+      super.obtrudeException(failure);
+    }
+  }
+
+  @Override
+  public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {
+    return isShared
+        ? copy().completeAsync(supplier, executor)
+        : super.completeAsync(supplier, executor);
+  }
+
+  @Override
+  public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
+    return isShared ? copy().orTimeout(timeout, unit) : unobserved(() -> super.orTimeout(timeout, unit));
+  }
+
+  @Override
+  public CompletableFuture<T> completeOnTimeout(T value, long timeout, TimeUnit unit) {
+    return isShared
+        ? copy().completeOnTimeout(value, timeout, unit)
+        : unobserved(() -> super.completeOnTimeout(value, timeout, unit));
+  }
+
+  /** Unlike the JDK's copy, this one is not retained after it has timed out or been canceled. */
+  @Override
+  public CompletableFuture<T> copy() {
+    CompletableFuture<T> copy = newIncompleteFuture();
+    var unused =
+        anyOf(this, copy)
+            .thenApply(first -> copy.isDone() || copy.complete(resultNow()))
+            .exceptionally(copy::completeExceptionally);
+    return copy;
   }
 
   /** Runs code that adds one dependent, which does not pass the outcome to the application. */
@@ -52,16 +115,6 @@ public class ApplicationFuture<T extends @Nullable Object> extends CompletableFu
     if (getNumberOfDependents() > unobservingDependents.get()) {
       isObserved = true;
     }
-  }
-
-  @Override
-  public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
-    return unobserved(() -> super.orTimeout(timeout, unit));
-  }
-
-  @Override
-  public CompletableFuture<T> completeOnTimeout(T value, long timeout, TimeUnit unit) {
-    return unobserved(() -> super.completeOnTimeout(value, timeout, unit));
   }
 
   @Override

@@ -1,7 +1,7 @@
 package dev.balsa.internal.threads;
 
 import dev.balsa.exception.BalsaException;
-import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.Delivery;
@@ -163,7 +163,7 @@ public final class AsyncCall<T extends @Nullable Object> {
       } else {
         handle.close();
       }
-    } catch (LockLostException lost) {
+    } catch (HoldEndedException lost) {
       // Nothing relied on the hold.
     } catch (Exception failure) {
       LOGGER.log(Level.WARNING, "cannot close the result of a canceled call", failure);

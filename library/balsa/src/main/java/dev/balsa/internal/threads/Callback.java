@@ -27,7 +27,7 @@ public final class Callback<L> implements Subscription {
   private static final ThreadLocal<Callback<?>> CURRENT = new ThreadLocal<>();
 
   private final ApplicationThreads threads;
-  private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+  private final Termination ended;
 
   /** Completes when this callback has ended and its last call has returned. */
   final CompletableFuture<Boolean> finished = new CompletableFuture<>();
@@ -40,6 +40,7 @@ public final class Callback<L> implements Subscription {
 
   public Callback(ApplicationThreads threads, L listener) {
     this.threads = threads;
+    this.ended = new Termination(threads, threads.completions());
     this.listener = Objects.requireNonNull(listener, "listener");
     AsyncCall.onCreated(this);
   }
@@ -142,7 +143,7 @@ public final class Callback<L> implements Subscription {
 
   @Override
   public CompletableFuture<@Nullable Void> terminated() {
-    return threads.<@Nullable Void, @Nullable Void>after(ended, nothing -> null);
+    return ended.shared();
   }
 
   @Override

@@ -18,7 +18,7 @@ record BalsaHealth(boolean isUp, Map<String, Object> details) {
   /**
    * Checks a member or a client.
    *
-   * @param terminated the result of {@link Balsa#terminated}, which retains every future it returns
+   * @param terminated the result of {@link Balsa#terminated}
    */
   static BalsaHealth check(Balsa balsa, CompletableFuture<?> terminated) {
     Map<String, Object> details = new LinkedHashMap<>();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Balsa;
 import dev.balsa.BlockingTask;
+import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.LockLostException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.recipes.Delivery;
@@ -388,7 +389,7 @@ class ClassicMistakesTest {
     while (!balsa.terminated().isDone()) {
       try {
         work.run();
-      } catch (RequestFailedException | LockLostException failure) {
+      } catch (RequestFailedException | LockLostException | HoldEndedException failure) {
         System.out.println("continuing after " + failure.getClass().getSimpleName());
       }
       balsa.sleep(Duration.ofSeconds(1));

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
+import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.LockLostException;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedLock;
@@ -51,7 +52,11 @@ class CallbackEndTest {
     DELIVERY,
     DONE,
     REDELIVER,
-    DONE_IN_TRANSACTION
+    DONE_IN_TRANSACTION;
+
+    Class<?> failure() {
+      return this == DONE_IN_TRANSACTION ? LockLostException.class : HoldEndedException.class;
+    }
   }
 
   private record Held(Hold hold, Runnable end) {
@@ -99,7 +104,7 @@ class CallbackEndTest {
   void pendingActionDoesNotStartAfterItsHoldHasEnded(Ending ending) throws Exception {
     Held held = acquireAndLose(ending);
     held.hold.onLost(callbackOf(ofMillis(1)));
-    assertThatThrownBy(held.end::run).isInstanceOf(LockLostException.class);
+    assertThatThrownBy(held.end::run).isInstanceOf(ending.failure());
     held.hold.onLost(callbackOf(ofMillis(1)));
     cluster.advance(ofSeconds(1));
     assertThat(events).isEmpty();
@@ -111,7 +116,7 @@ class CallbackEndTest {
     Held held = acquireAndLose(ending);
     held.hold.onLost(callbackOf(ofMillis(500)));
     cluster.advance(ofMillis(1));
-    assertThatThrownBy(held.end::run).isInstanceOf(LockLostException.class);
+    assertThatThrownBy(held.end::run).isInstanceOf(ending.failure());
     assertThat(events).containsExactly("started", "returned");
   }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Balsa;
-import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedBarrier;
@@ -391,7 +391,7 @@ class ConcurrencyContractsTest {
     Delivery<String> first = queue.receive();
     first.redeliverAfter(ofMillis(29_500));
     first.close();
-    assertThatThrownBy(first::done).isInstanceOf(LockLostException.class);
+    assertThatThrownBy(first::done).isInstanceOf(HoldEndedException.class);
     one.close();
     DistributedQueue<String> other = two.queue("q", String.class);
     assertThat(other.take()).isEqualTo("b");

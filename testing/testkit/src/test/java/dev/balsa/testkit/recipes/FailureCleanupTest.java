@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.Balsa;
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
-import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.backend.Backend;
@@ -123,7 +123,7 @@ class FailureCleanupTest {
     DistributedLock lock = client.lock("l");
     lock.lock();
     loseLease();
-    assertThatThrownBy(lock::tryLock).isInstanceOf(LockLostException.class);
+    assertThatThrownBy(lock::tryLock).isInstanceOf(HoldEndedException.class);
     assertThat(lock.tryLock()).isTrue();
   }
 

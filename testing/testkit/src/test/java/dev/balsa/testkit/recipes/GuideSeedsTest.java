@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.balsa.Balsa;
+import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.LockLostException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
@@ -160,7 +161,10 @@ class GuideSeedsTest {
     try {
       step.run();
       return true;
-    } catch (RequestFailedException | LockLostException | TimeoutException expected) {
+    } catch (RequestFailedException
+        | LockLostException
+        | HoldEndedException
+        | TimeoutException expected) {
       return false;
     }
   }

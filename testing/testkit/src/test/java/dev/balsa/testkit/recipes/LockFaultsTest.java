@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.BalsaMember;
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.LockLostException;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
@@ -116,7 +117,7 @@ class LockFaultsTest {
     cluster.advance(ofMillis(1));
     assertThat(losses).hasValue(2);
     assertThatThrownBy(first::close)
-        .isInstanceOf(LockLostException.class)
+        .isInstanceOf(HoldEndedException.class)
         .hasMessageContaining("not renewed in time");
     assertThat(next.resultNow().isHeld()).isTrue();
   }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.BalsaMember;
 import dev.balsa.core.Bytes;
-import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.HoldEndedException;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
@@ -80,8 +80,8 @@ class LocksTest {
     DistributedLock lock = cluster.member(1).lock("l");
     lock.lock();
     LockFaultsTest.write(cluster, DeleteRangeRequest.prefix(Bytes.utf8("/lock/")));
-    assertThatThrownBy(lock::lock).isInstanceOf(LockLostException.class);
-    assertThatThrownBy(lock::unlock).isInstanceOf(LockLostException.class);
+    assertThatThrownBy(lock::lock).isInstanceOf(HoldEndedException.class);
+    assertThatThrownBy(lock::unlock).isInstanceOf(HoldEndedException.class);
     assertThat(lock.tryLock()).isTrue();
   }
 

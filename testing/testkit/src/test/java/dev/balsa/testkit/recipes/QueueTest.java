@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.BalsaMember;
 import dev.balsa.exception.CodecException;
-import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedQueue;
@@ -37,7 +37,7 @@ class QueueTest {
     try (Delivery<String> again = queue(cluster, 3).receive(Duration.ZERO)) {
       again.onLost(losses::incrementAndGet);
       assertThat(again.value() + again.attempt()).isEqualTo("a2");
-      assertThatThrownBy(first::done).isInstanceOf(LockLostException.class);
+      assertThatThrownBy(first::done).isInstanceOf(HoldEndedException.class);
       again.done();
     }
     assertThat(queue(cluster, 1).poll(Duration.ZERO)).isEqualTo("c");
@@ -104,7 +104,7 @@ class QueueTest {
     cluster.heal();
     cluster.advance(ofSeconds(5));
     assertThat(second.isHeld()).as("the next delivery is still held").isTrue();
-    assertThat(ending.exceptionNow()).isInstanceOf(LockLostException.class);
+    assertThat(ending.exceptionNow()).isInstanceOf(HoldEndedException.class);
   }
 
   @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.balsa.Balsa;
-import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.HoldEndedException;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.StoreView;
 import dev.balsa.recipes.DistributedMap;
@@ -74,7 +74,7 @@ class RecoveryRoundsTest {
 
     String afterOutage(Hold hold) throws InterruptedException {
       boolean isHeld = hold.isHeld();
-      assertThat(catchThrowable(hold::close) instanceof LockLostException).isEqualTo(!isHeld);
+      assertThat(catchThrowable(hold::close) instanceof HoldEndedException).isEqualTo(!isHeld);
       Duration start = cluster.elapsed();
       balsa.lock(name).acquire().close();
       balsa.queue(name, String.class).put("job");

@@ -1,6 +1,7 @@
 package dev.balsa.testkit.recipes;
 
 import dev.balsa.Balsa;
+import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.LockLostException;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
@@ -178,7 +179,10 @@ class WaitSeedsTest {
         throw e;
       }
       return true;
-    } catch (UnknownOutcomeException | LockLostException | TimeoutException allowed) {
+    } catch (UnknownOutcomeException
+        | LockLostException
+        | HoldEndedException
+        | TimeoutException allowed) {
       return true;
     } finally {
       hasEnded.set(true);

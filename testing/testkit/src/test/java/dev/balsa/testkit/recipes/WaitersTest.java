@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.Balsa;
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
-import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.HoldEndedException;
 import dev.balsa.internal.barrier.BarrierRecipe;
 import dev.balsa.internal.data.MapRecipe;
 import dev.balsa.internal.election.ElectionRecipe;
@@ -222,7 +222,7 @@ class WaitersTest {
     var unused = ((RemoteBalsa) instance.client).backend().write(new LeaseRevokeRequest(lease));
     cluster.advance(Duration.ofMillis(1));
 
-    assertThatThrownBy(hold::close).isInstanceOf(LockLostException.class);
+    assertThatThrownBy(hold::close).isInstanceOf(HoldEndedException.class);
 
     instance.meter.reportGap();
     cluster.advance(ofSeconds(1));

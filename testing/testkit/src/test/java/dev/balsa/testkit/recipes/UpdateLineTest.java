@@ -1,0 +1,104 @@
+package dev.balsa.testkit.recipes;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.Balsa;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RejectedException.Reason;
+import dev.balsa.testkit.TestCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks that an instance's updates of a key wait in line, and that the lines cannot deadlock. */
+class UpdateLineTest {
+  private final TestCluster cluster = new TestCluster(1, 1);
+  private final AtomicInteger attempts = new AtomicInteger();
+
+  @AfterEach
+  void closeCluster() {
+    cluster.close();
+  }
+
+  private Balsa open(boolean isClient) {
+    return isClient ? cluster.client() : cluster.member(1);
+  }
+
+  /** Starts an increment whose function takes some time, and then runs an action. */
+  private CompletableFuture<Integer> add(Balsa balsa, String key, Duration time, Runnable action) {
+    return balsa.async(() ->
+        balsa
+            .value(key, Integer.class)
+            .compute(n -> {
+              attempts.incrementAndGet();
+              cluster.advance(time);
+              action.run();
+              return n == null ? 1 : n + 1;
+            }));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void overloadCostsOneAttemptForEachUpdate(boolean isClient) {
+    Balsa balsa = open(isClient);
+    List<CompletableFuture<Integer>> calls = new ArrayList<>();
+    for (int i = 0; i < 60; i++) {
+      calls.add(add(balsa, "v", ofMillis(200), () -> {}));
+    }
+    cluster.advance(ofSeconds(11));
+    int updates = balsa.value("v", Integer.class).get();
+    assertThat(attempts).hasValue(updates);
+    assertThat(updates).isGreaterThan(20);
+    assertThat(calls)
+        .filteredOn(CompletableFuture::isCompletedExceptionally)
+        .hasSize(60 - updates)
+        .isNotEmpty()
+        .allMatch(call -> ((RejectedException) call.exceptionNow()).reason() == Reason.CONFLICT);
+    assertThat(add(balsa, "v", ofMillis(1), () -> {}).join()).isEqualTo(updates + 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void functionsCannotWaitForEachOthersKeys(boolean isClient) {
+    Balsa balsa = open(isClient);
+    var one = add(balsa, "a", ofMillis(100), () -> balsa.value("b", Integer.class).compute(n -> 1));
+    var two = add(balsa, "b", ofMillis(100), () -> balsa.value("a", Integer.class).compute(n -> 1));
+    cluster.advance(ofMillis(400));
+    assertThat(List.of(one, two))
+        .allMatch(call -> call.exceptionNow() instanceof IllegalStateException);
+  }
+
+  /** With this many keys, any fixed set of shared lines would make the calls wait in a cycle. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void functionsThatDrawIdsDoNotWaitForOtherKeys(boolean isClient) {
+    Balsa balsa = open(isClient);
+    List<CompletableFuture<Integer>> calls = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      var ids = balsa.ids("ids" + i);
+      calls.add(add(balsa, "v" + i, ofMillis(100), ids::next));
+    }
+    cluster.advance(ofMillis(400));
+    assertThat(calls).allMatch(call -> call.isDone() && call.join() == 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void interruptedCallLeavesTheLine(boolean isClient) {
+    Balsa balsa = open(isClient);
+    var first = add(balsa, "v", ofSeconds(2), () -> {});
+    cluster.advance(ofMillis(100));
+    var canceled = add(balsa, "v", ofMillis(1), () -> {});
+    var last = add(balsa, "v", ofMillis(1), () -> {});
+    cluster.advance(ofMillis(100));
+    canceled.cancel(true);
+    assertThat(List.of(first.join(), last.join())).containsExactly(1, 2);
+  }
+}
