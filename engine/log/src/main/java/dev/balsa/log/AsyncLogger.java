@@ -16,6 +16,8 @@ public final class AsyncLogger implements System.Logger {
   /** Maximum number of queued lines per process. */
   public static final int LINES_MAX = 1_000;
 
+  private static final long EXIT_FLUSH_MILLIS = 200;
+
   private static final DroppingExecutor WRITER =
       new DroppingExecutor("balsa-logger", LINES_MAX, AsyncLogger::dropped);
 
@@ -62,6 +64,18 @@ public final class AsyncLogger implements System.Logger {
     try {
       WRITER.awaitIdle(millis);
     } catch (InterruptedException noTimeLeft) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Waits briefly for the queued lines, even on an interrupted thread. Call this when a member or
+   * client has closed, because the process may exit next.
+   */
+  public static void flushBeforeExit() {
+    boolean wasInterrupted = Thread.interrupted();
+    flush(EXIT_FLUSH_MILLIS);
+    if (wasInterrupted) {
       Thread.currentThread().interrupt();
     }
   }

@@ -216,10 +216,8 @@ class BalsaLockProviderTest {
   void anUnlockThatHasBegunOrFollowsTheInterruptFinishesDuringClose(boolean hasMinimum) {
     for (int micros = -1; micros < 3000; micros += 300) {
       Balsa client = cluster.client();
-      var configuration =
-          new LockConfiguration(
-              ClockProvider.now(), "report", MINUTE, hasMinimum ? ofMillis(900) : ZERO);
-      SimpleLock lock = new BalsaLockProvider(client).lock(configuration).orElseThrow();
+      Duration atLeast = hasMinimum ? ofMillis(900) : ZERO;
+      SimpleLock lock = lock(new BalsaLockProvider(client), MINUTE, atLeast).orElseThrow();
       boolean waitsForInterrupt = micros < 0;
       CompletableFuture<?> task =
           client.runAsync(() -> {

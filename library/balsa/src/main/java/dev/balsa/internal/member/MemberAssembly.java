@@ -60,8 +60,6 @@ public record MemberAssembly(
     ApplicationThreads threads,
     boolean startedBlank)
     implements RunningMember {
-  /** The maximum time that closing waits for a blocked logger. */
-  private static final long LOG_FLUSH_MILLIS_MAX = 200;
 
   /** Assembles and starts a member. If a component fails, those already opened are closed. */
   public static MemberAssembly start(MemberConfig cluster, long member, NodeObserver... first) {
@@ -350,8 +348,7 @@ public record MemberAssembly(
     if (log.isClosed() && peerStore.isClosed()) {
       closeQuietly(directory);
     }
-    // Flush now, so that the last lines are not lost if the process exits.
-    AsyncLogger.flush(LOG_FLUSH_MILLIS_MAX);
+    AsyncLogger.flushBeforeExit();
   }
 
   static void closeQuietly(AutoCloseable part) {

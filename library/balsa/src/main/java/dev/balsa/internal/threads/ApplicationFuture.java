@@ -80,7 +80,9 @@ public class ApplicationFuture<T extends @Nullable Object> extends CompletableFu
 
   @Override
   public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
-    return isShared ? copy().orTimeout(timeout, unit) : unobserved(() -> super.orTimeout(timeout, unit));
+    return isShared
+        ? copy().orTimeout(timeout, unit)
+        : unobserved(() -> super.orTimeout(timeout, unit));
   }
 
   @Override

@@ -27,6 +27,7 @@ import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.LeaseGrantResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.RevisionResponse;
+import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.Daemons;
 import dev.balsa.node.sessions.SessionResult;
 import java.time.Duration;
@@ -257,6 +258,7 @@ final class GrpcTransport implements ClientTransport {
   public void close() {
     ClientLoop.leavingNoThreadLocals(client::close);
     loop.close();
+    AsyncLogger.flushBeforeExit();
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // The callback completes the result either way.

@@ -1,7 +1,13 @@
 package dev.balsa.spring.boot;
 
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.DisposableBean;
@@ -20,6 +26,23 @@ final class Shutdown implements BeanFactoryPostProcessor, DisposableBean {
   /** After a signal, the JDK closes java.util.logging, and with it System.Logger, too early. */
   static final Log LOG = LogFactory.getLog(Shutdown.class);
 
+  /** Passes on the library's warnings once the JDK has removed the handlers of its own logging. */
+  private static final class LateWarnings extends Handler {
+    @Override
+    public void publish(LogRecord line) {
+      if (line.getLevel().intValue() >= Level.WARNING.intValue()
+          && Logger.getLogger("").getHandlers().length == 0) {
+        LOG.warn(new SimpleFormatter().formatMessage(line), line.getThrown());
+      }
+    }
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void close() {}
+  }
+
   private final Deque<AutoCloseable> steps = new ConcurrentLinkedDeque<>();
 
   /** Adds a step that runs before those that were added earlier. */
@@ -32,6 +55,18 @@ final class Shutdown implements BeanFactoryPostProcessor, DisposableBean {
 
   @Override
   public void destroy() {
+    Handler lateWarnings = new LateWarnings();
+    List<Logger> loggers =
+        List.of(Logger.getLogger("dev.balsa.internal"), Logger.getLogger("dev.balsa.recipes"));
+    loggers.forEach(logger -> logger.addHandler(lateWarnings));
+    try {
+      runSteps();
+    } finally {
+      loggers.forEach(logger -> logger.removeHandler(lateWarnings));
+    }
+  }
+
+  private void runSteps() {
     boolean wasInterrupted = false;
     for (AutoCloseable step = steps.poll(); step != null; step = steps.poll()) {
       try {

@@ -16,7 +16,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.ConsoleHandler;
 import java.util.logging.Logger;
@@ -53,6 +55,26 @@ class BalsaAutoConfigurationTest {
   @Configuration(proxyBeanMethods = false)
   @EnableAutoConfiguration
   static class Application {}
+
+  @Test
+  void anElectionThatIsLeftToExpireIsLoggedAlthoughTheJdkHasClosedItsLogging() {
+    List<String> logged = new CopyOnWriteArrayList<>();
+    var log = Logger.getLogger(Shutdown.class.getName());
+    log.setFilter(line -> logged.add(line.getMessage()));
+    var root = Logger.getLogger("");
+    var handlers = List.of(root.getHandlers());
+    handlers.forEach(root::removeHandler);
+    try {
+      runner
+          .withPropertyValues("balsa.local=true")
+          .run(context ->
+              context.getBean(BalsaMember.class).election("job").campaign().waitUntilLeader());
+    } finally {
+      handlers.forEach(root::addHandler);
+      log.setFilter(null);
+    }
+    assertThat(logged).anyMatch(line -> line.contains("/election/job is left to expire"));
+  }
 
   @Test
   @ExtendWith(OutputCaptureExtension.class)
