@@ -55,6 +55,7 @@ jobs:
       - name: Use it although the runner also has older JDKs
         run: echo "BALSA_JAVA_HOME=$JAVA_HOME" >>"$GITHUB_ENV"
       - run: ./mvnw verify
+      - run: ./mvnw -pl cli -am test -Dtest=ServerOptionsTest
       - run: ./balsa page --write target/lesson.html
       - run: .ci/run lab
 

@@ -1,5 +1,6 @@
 package dev.balsa.cli.launcher;
 
+import dev.balsa.testing.SystemTest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the server's JVM options on the JDK that runs the tests, which is the latest at night. */
+@SystemTest
 class ServerOptionsTest {
   private static final String OPTIONS = "@" + Sources.root().resolve("launcher/server.options");
 

@@ -105,7 +105,7 @@ public abstract class BalsaInstance implements Balsa {
     this.reachability = new Reachability(requests);
     this.recipes =
         new RecipeContext(requests, new SharedLease(requests, leasePrefix, leaseSeconds), address);
-    var unused = backend.stopped().thenApply(nothing -> stopAsyncCalls());
+    var unused = backend.stopped().thenCompose(nothing -> stopAsyncCalls());
   }
 
   /** Returns the place of a key in the namespace of this instance. */

@@ -321,8 +321,10 @@ public final class ElectionRecipe implements LeaderElection, RecipeContext.Parti
     if (own != null && isLeftToExpire && own.isValid()) {
       LOGGER.log(
           System.Logger.Level.WARNING,
-          "the leadership of %s is left to expire, because its work may still be running. To hand over at once, close the election before Balsa"
-              .formatted(this));
+          "the leadership of "
+              + this
+              + " is left to expire, because its work may still be running. To hand over at once,"
+              + " close the election before Balsa");
     }
     if (own != null && (isLeftToExpire || callbacks.isCallbackThread())) {
       own.adopt();

@@ -1,5 +1,6 @@
 package dev.balsa.internal.member;
 
+import java.util.Objects;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.CodecException;
 import dev.balsa.internal.backend.Withdrawable;
@@ -203,7 +204,7 @@ final class CommandGate {
     }
     deadlines.remove(key);
     Obstacle lasting = confirmed == null ? null : obstacle(key, confirmed, type, command);
-    if (provisional == null || provisional.equals(confirmed) || !member.isConnected(other)) {
+    if (provisional == null || Objects.equals(provisional, confirmed) || !member.isConnected(other)) {
       deadlines.remove(key.provisional());
       return lasting;
     }

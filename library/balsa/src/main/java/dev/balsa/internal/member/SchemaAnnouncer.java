@@ -1,5 +1,6 @@
 package dev.balsa.internal.member;
 
+import java.util.Objects;
 import dev.balsa.internal.machine.MachineType;
 import dev.balsa.internal.machine.SchemaAnnouncement;
 import dev.balsa.internal.machine.SchemaAnnouncement.Subject;
@@ -70,7 +71,7 @@ final class SchemaAnnouncer {
 
   private boolean isApplied(List<SchemaAnnouncement> announcements) {
     return announcements.stream()
-        .allMatch(each -> each.schema().equals(member.machines().schema(each.subject())));
+        .allMatch(each -> Objects.equals(each.schema(), member.machines().schema(each.subject())));
   }
 
   private boolean publish(List<SchemaAnnouncement> announcements) throws InterruptedException {
