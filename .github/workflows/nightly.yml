@@ -67,8 +67,11 @@ jobs:
       matrix:
         arguments:
           - --minutes 180
-          - faults commands contract versions threads rounds code
+          - models
+          - engine commands contract versions threads rounds code
           - hostile failover explorer mutants
+          - --minutes 270 mutation
+          - --minutes 180 pauses
     steps:
       - uses: actions/checkout@v7
         with:

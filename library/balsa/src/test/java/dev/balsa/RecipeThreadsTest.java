@@ -13,6 +13,7 @@ import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests recipes on truly concurrent threads, which the test kit does not provide. */
 @SystemTest
+@CampaignPart("recipes")
 class RecipeThreadsTest {
   private static final int THREADS = 9;
   private static final int ROUNDS = Effort.choose(10, 10, 200);

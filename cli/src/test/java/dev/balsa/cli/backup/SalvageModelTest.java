@@ -24,6 +24,7 @@ import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.segments.LogRecord;
 import dev.balsa.node.Build;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
@@ -65,6 +66,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * </ul>
  */
 @Execution(CONCURRENT)
+@CampaignPart("models")
 class SalvageModelTest {
   private static final Damage NO_DAMAGE = new Damage("no file", Way.BIT, 0, 0);
 

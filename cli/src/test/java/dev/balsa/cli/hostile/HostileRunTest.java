@@ -9,6 +9,7 @@ import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.MemberCommand;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.CampaignOnly;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Prerequisites;
 import dev.balsa.testing.Sources;
 import dev.balsa.testing.SystemTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Attacks one aged member briefly, and runs all attacks on three. */
 @SystemTest
 @CampaignOnly
+@CampaignPart("hostile")
 class HostileRunTest {
   /**
    * The keys and the history that an attack needs use most of it, and an attacker can fill the

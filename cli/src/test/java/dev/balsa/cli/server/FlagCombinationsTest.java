@@ -7,6 +7,7 @@ import dev.balsa.net.tls.TlsRules;
 import dev.balsa.net.tls.TlsSockets;
 import dev.balsa.server.TextClient;
 import dev.balsa.server.cluster.MemberUrl;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.Seeds;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * FlagIndependenceTest} covers all flags, but only as far as the configuration.
  */
 @SystemTest
+@CampaignPart("models")
 class FlagCombinationsTest {
   private final List<Integer> metricsPorts = Ports.reserve(2);
   private EtcdFixture member;

@@ -10,6 +10,7 @@ import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.server.ServerConfig;
 import dev.balsa.server.config.ServerSettings;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.OptionModel;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Flags are written without their dashes, and {@code ~} is the directory of the test. */
+@CampaignPart("models")
 class FlagIndependenceTest {
   /** Without TLS on a port, the flags for it have no effect. */
   private static final String CLIENT_TLS =

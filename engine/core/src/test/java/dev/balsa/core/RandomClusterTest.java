@@ -3,6 +3,7 @@ package dev.balsa.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.world.World;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 @QuickTest
 @FaultsTest
+@CampaignPart("engine")
 class RandomClusterTest {
   private static final int SEEDS = Effort.choose(25, 300, 5_000);
 

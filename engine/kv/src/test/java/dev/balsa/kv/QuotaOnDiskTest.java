@@ -16,7 +16,10 @@ import dev.balsa.kv.table.BlockCache;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.statefiles.StateFiles;
 import dev.balsa.node.FileBackedState;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * the quota, also during etcd's runbook for NOSPACE. Otherwise, the disk of a member with the
  * default quota would count as full, and reject the rest of the runbook.
  */
+@CampaignPart("models")
 class QuotaOnDiskTest {
   private static final long QUOTA_BYTES = 1 << 20;
   private static final StoreLimits LIMITS =
@@ -64,6 +68,8 @@ class QuotaOnDiskTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @FaultsTest
+  @QuickTest
   void drawnSizesFit(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     int keyBytes = (int) Math.pow(2, random.nextDouble(3, 12));

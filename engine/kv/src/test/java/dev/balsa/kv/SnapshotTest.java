@@ -21,6 +21,7 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.tree.TreeTest;
 import dev.balsa.node.FrozenState;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that writing and restoring a snapshot preserves the state of the store. */
+@CampaignPart("models")
 class SnapshotTest {
   private static final RangeRequest EVERYTHING =
       RangeRequest.range(KeyRange.NO_END, KeyRange.NO_END);

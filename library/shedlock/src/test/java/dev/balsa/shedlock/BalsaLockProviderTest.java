@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Balsa;
 import dev.balsa.exception.RequestFailedException;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the contract of {@code LockProvider} in simulated time. */
 @BalsaTest(members = 3)
+@CampaignPart("models")
 class BalsaLockProviderTest {
   /** The time that a few simulated requests take. */
   private static final Duration LATENCY = ofMillis(30);
@@ -272,7 +274,7 @@ class BalsaLockProviderTest {
     SimpleLock holder = null;
     Duration end = ZERO;
     Duration minimumEnd = ZERO;
-    for (int step = Effort.choose(300, 1000, 50_000); step > 0; step--) {
+    for (int step = Effort.choose(300, 300, 50_000); step > 0; step--) {
       cluster.advance(ofMillis(random.nextInt(150)));
       if (end.minus(cluster.elapsed()).abs().compareTo(LATENCY.multipliedBy(2)) < 0) {
         cluster.advance(LATENCY.multipliedBy(4)); // either result is legal around the end

@@ -12,6 +12,7 @@ import dev.balsa.page.challenge.LinkReplay;
 import dev.balsa.page.challenge.Move;
 import dev.balsa.playground.Lockstep;
 import dev.balsa.playground.World;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The tests' class path has the shipped core; links are replayed on the weakened one. */
 @FaultsTest
+@CampaignPart("models")
 final class ChallengesTest {
   private static final List<String> STUDENTS =
       IntStream.range(0, 12)

@@ -54,7 +54,7 @@ final class ScriptsTest {
         scripts.add(file);
       }
     }
-    assertThat(scripts).contains("balsa", ".ci/run", "testing/conformance/suites/api.sh");
+    assertThat(scripts).contains("balsa", ".ci/run", "testing/conformance/suites/e2e.sh");
     assertThat(shellCheck(scripts)).isEqualTo(new Result(0, "", ""));
   }
 

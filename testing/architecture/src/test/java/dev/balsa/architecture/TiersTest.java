@@ -9,9 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import dev.balsa.testing.LintTest;
-import dev.balsa.testing.Sources;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -63,20 +60,18 @@ final class TiersTest {
 
   /** Maven succeeds if no test has the given name, so a rename would disable a part unnoticed. */
   @Test
-  void theTestsThatScriptsNameExist() throws IOException {
-    String script =
-        Files.readString(Sources.root().resolve("bin/campaign"))
-            + Files.readString(Sources.root().resolve("testing/acceptance/run"));
+  void theTestsThatTheCampaignNamesExist() {
+    String script = Modules.read("bin/campaign");
     Pattern name = Pattern.compile("(?<![*\\w])[A-Z]\\w+Test(#\\w+)?");
     Set<String> missing = new TreeSet<>();
     name.matcher(script).results().forEach(match -> missing.add(match.group()));
-    assertThat(missing).contains("ServerSeedsTest");
+    assertThat(missing).contains("LabFaultsTest#leaderChangesOnlyWhenItStopsAndThenQuickly");
     for (JavaClass type : TESTS) {
       missing.remove(type.getSimpleName());
       type.getMethods()
           .forEach(each -> missing.remove(type.getSimpleName() + "#" + each.getName()));
     }
-    assertThat(missing).as("tests that a script names, but that do not exist").isEmpty();
+    assertThat(missing).as("tests that the campaign names, but that do not exist").isEmpty();
   }
 
   @Test

@@ -7,6 +7,7 @@ import static java.util.concurrent.Executors.callable;
 import dev.balsa.node.RequestLifecycle;
 import dev.balsa.node.agents.Quota;
 import dev.balsa.server.rpc.WriteWindow;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Tests the classes that decide whether a request proceeds. */
 @FaultsTest
 @ExtendWith(Interleavings.class)
+@CampaignPart("threads")
 class AdmissionInterleavingsTest {
   @Test
   void aQuotaAdmitsWhatFitsAndNothingElse() {

@@ -5,6 +5,7 @@ import static dev.balsa.interleavings.Schedule.concurrently;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.node.agents.Parker;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Shows that the search finds the classic mistakes. */
 @FaultsTest
 @ExtendWith(Interleavings.class)
+@CampaignPart("threads")
 class InterleavingsTest {
   private static final class Racy {
     private final Parker parker = new Parker();

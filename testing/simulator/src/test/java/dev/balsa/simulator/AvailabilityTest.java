@@ -8,7 +8,10 @@ import dev.balsa.node.driver.Availability;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.simulator.plan.LeadershipPlan;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Members of a simulated cluster test themselves while one or all of them are sick. */
+@CampaignPart("models")
 class AvailabilityTest {
   private enum Sickness {
     ISOLATED,
@@ -45,6 +49,8 @@ class AvailabilityTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @FaultsTest
+  @QuickTest
   void memberWhoseReadsFailIsUnavailableAndReturns(long seed) {
     Random random = new Random(new SeededRandom(seed).next());
     Scenario cluster = start(seed, random.nextBoolean() ? 3 : 5);
@@ -101,6 +107,8 @@ class AvailabilityTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @FaultsTest
+  @QuickTest
   void conditionOfTheWholeClusterSendsNobodyAway(long seed) {
     Random random = new Random(new SeededRandom(seed).next());
     Scenario cluster = start(seed, 3);
@@ -124,6 +132,8 @@ class AvailabilityTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @FaultsTest
+  @QuickTest
   void stallsOfAllDisksSendNobodyAwayWhicheverMemberHasTheClients(long seed) {
     Random random = new Random(new SeededRandom(seed).next());
     Scenario cluster = start(seed, random.nextBoolean() ? 3 : 5);
@@ -155,6 +165,8 @@ class AvailabilityTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @FaultsTest
+  @QuickTest
   void leaderThatLostItsMajorityLeavesTheElectionToOthersUnlessOnlyItCanWin(long seed) {
     Scenario cluster = start(seed, 3);
     for (int round = 0; round < 4; round++) {

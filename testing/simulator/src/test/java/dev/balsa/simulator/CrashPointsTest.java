@@ -8,6 +8,7 @@ import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.simulator.disk.Inode;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimDisk;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * simulated cluster and cover votes, appends, truncations, new segments and crash recovery.
  */
 @FaultsTest
+@CampaignPart("engine")
 class CrashPointsTest {
   private static final int IMAGES = Effort.choose(2_000, 20_000, 200_000);
   private static final int MEMBERS = 3;

@@ -3,6 +3,7 @@ package dev.balsa.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.simulator.plan.Plan;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import java.util.HashSet;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that a seed always produces the same run, so that failures are reproducible. */
 @FaultsTest
+@CampaignPart("engine")
 class DeterminismTest {
   private static final int SEEDS = Effort.choose(5, 10, 500);
   private static final long SAFETY_NANOS = 10_000_000_000L;

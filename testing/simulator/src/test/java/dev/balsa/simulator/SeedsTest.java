@@ -8,6 +8,7 @@ import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.plan.LevelPlan;
 import dev.balsa.simulator.plan.Plan;
 import dev.balsa.testing.CampaignOnly;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.TestFactory;
  * set, as in the campaign. {@code -Dbalsa.seeds.tables=true} skips the seeds without tables, and
  * {@code -Dbalsa.seeds.levels=true} those without mixed levels.
  */
+@CampaignPart("seeds")
 class SeedsTest {
   /** The number of seeds that together must reach every rare event, and 100 cluster-hours. */
   private static final int SEEDS_FOR_ALL_MARKS = 3_500;

@@ -16,6 +16,7 @@ import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.simulator.plan.LeadershipPlan;
 import dev.balsa.simulator.plan.MembershipPlan;
 import dev.balsa.simulator.plan.Plan;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.TestFactory;
  * each load is the first and only one after its disturbances.
  */
 @FaultsTest
+@CampaignPart("engine")
 class SilentClusterTest {
   private static final int SEEDS = Effort.choose(1, 1, 50);
   private static final long MILLI = 1_000_000;

@@ -3,7 +3,8 @@ package dev.balsa.testing;
 /**
  * Scales randomized and exhaustive tests. The system property {@code balsa.effort} selects the
  * level: {@code quick} (the default), {@code ci} (the default of the other tiers) or {@code long}
- * (used by {@code bin/campaign}).
+ * (for the classes of a {@link CampaignPart}). The lint tier fails if a test states a value for
+ * {@code ci} or {@code long} that nothing selects.
  */
 public final class Effort {
   private Effort() {}

@@ -8,7 +8,10 @@ import dev.balsa.BalsaMember;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.Seeds;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What an application sees on a member that cannot serve. */
+@CampaignPart("models")
 class SickMemberTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -49,6 +53,8 @@ class SickMemberTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @FaultsTest
+  @QuickTest
   void callOfAnInstanceThatIsCutOffEndsAtItsTimeout(long seed) {
     Random random = new Random(seed);
     try (var cluster = new TestCluster(3, seed, member -> member.requestTimeout(TIMEOUT))) {

@@ -10,7 +10,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.Balsa;
 import dev.balsa.internal.BalsaInstance;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +32,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 @BalsaTest(members = 1)
+@CampaignPart("models")
 class ThreadPoolTest {
   /** Applies drawn operations to an executor, and describes all that a user can observe. */
   private static final class Subject {
@@ -106,6 +110,8 @@ class ThreadPoolTest {
   }
 
   @Test
+  @FaultsTest
+  @QuickTest
   void drawnOperationsHaveTheSameEffectsAsOnTheJdksExecutor(TestCluster cluster) throws Exception {
     Balsa balsa = cluster.client();
     for (long seed : Seeds.take(Effort.choose(15, 100, 2000)).toArray()) {

@@ -11,9 +11,11 @@ import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.table.MemoryFiles;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.kv.watch.WatchRequest.Option;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
+import dev.balsa.testing.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * Checks random writes, compactions, snapshots, slow clients and slow disks against a list of all
  * events.
  */
+@CampaignPart("models")
 class WatchModelTest {
   private record Event(long revision, Bytes key, boolean deletion) {}
 
@@ -41,7 +44,7 @@ class WatchModelTest {
   @FaultsTest
   @QuickTest
   void everyMessageIsExactlyTheNextPartOfTheHistory() throws IOException {
-    for (int seed = 0; seed < Effort.choose(30, 400, 400); seed++) {
+    for (long seed : Seeds.take(Effort.choose(30, 400, 4000)).toArray()) {
       try {
         new Run(seed).run();
       } catch (AssertionError | RuntimeException failure) {
@@ -57,7 +60,7 @@ class WatchModelTest {
     final List<Client> clients;
     final Random random;
 
-    Run(int seed) {
+    Run(long seed) {
       random = new Random(seed);
       long batchBytes = 1L << random.nextInt(6, 13);
       int batchChanges = random.nextInt(1, 4);

@@ -24,6 +24,7 @@ import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotReader;
 import dev.balsa.log.statefiles.FileDrafts;
 import dev.balsa.log.statefiles.ListedFile;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.filesystem.CrashPoints;
@@ -48,6 +49,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Interrupts each command that creates, copies or replaces a directory. */
 @QuickTest
 @FaultsTest
+@CampaignPart("engine")
 class DirectoryCrashPointsTest {
   private static final LogSettings SMALL = LogSettings.DEFAULT.withSizes(4096, 2048);
   private static final List<Long> VOTERS = List.of(1L);

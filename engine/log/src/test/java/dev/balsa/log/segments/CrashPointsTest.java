@@ -12,6 +12,7 @@ import dev.balsa.log.Sectors;
 import dev.balsa.log.faults.CrashOutcome;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * ones.
  */
 @FaultsTest
+@CampaignPart("engine")
 public class CrashPointsTest {
   /**
    * The quick tier checks every 11th crash point. The stride is prime so that every outcome is

@@ -17,6 +17,7 @@ import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotReader;
 import dev.balsa.log.snapshots.SnapshotWriter;
 import dev.balsa.log.snapshots.Snapshots;
+import dev.balsa.testing.CampaignPart;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Rules F1 to F6: after a failure at any point, the newest snapshot has all of its files. */
+@CampaignPart("engine")
 class FilesCrashPointsTest {
   private static final LogSettings SETTINGS = LogSettings.DEFAULT.withSizes(4096, 1000);
 

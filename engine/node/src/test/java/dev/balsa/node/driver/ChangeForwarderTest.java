@@ -16,7 +16,10 @@ import dev.balsa.node.PeerMessage.ForwardedChangeResponse;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.Unknown;
 import dev.balsa.node.driver.SteppedCluster.Member;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Execution(CONCURRENT)
+@CampaignPart("models")
 class ChangeForwarderTest {
   private static final ChangeOptions PATIENT = ChangeOptions.within(50_000);
   private static final ChangeOptions AS_ETCD = new ChangeOptions(50_000, false, members -> {});
@@ -66,6 +70,8 @@ class ChangeForwarderTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @FaultsTest
+  @QuickTest
   void changeSucceedsWheneverTheLeaderIsLost(long seed) {
     try (SteppedCluster cluster = new SteppedCluster(directory, 3, seed)) {
       Random random = cluster.random;
@@ -264,6 +270,8 @@ class ChangeForwarderTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @FaultsTest
+  @QuickTest
   void removalOrDemotionBehindANewVoterIsRejected(long seed) {
     try (SteppedCluster cluster = new SteppedCluster(directory, 3, seed)) {
       Random random = cluster.random;
@@ -293,6 +301,8 @@ class ChangeForwarderTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @FaultsTest
+  @QuickTest
   void removingTheNewVoterCancelsAReplacement(long seed) {
     try (SteppedCluster cluster = new SteppedCluster(directory, 3, seed)) {
       Random random = cluster.random;

@@ -9,7 +9,10 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.ChangeRequest;
 import dev.balsa.node.ChangeRequest.Kind;
 import dev.balsa.node.RecordingTransport;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.Seeds;
 import java.util.List;
 import java.util.Random;
@@ -18,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Draws requests and rejoins in a cluster whose new voters never start. */
+@CampaignPart("models")
 class ChangeRulesTest {
   private static final List<Kind> KINDS =
       List.of(Kind.ADD_VOTER, Kind.ADD_LEARNER, Kind.PROMOTE, Kind.REMOVE, Kind.MOVE, Kind.REPLACE);
@@ -32,6 +36,8 @@ class ChangeRulesTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @FaultsTest
+  @QuickTest
   void voterWaitsToLeaveOnlyForItsReplacementAndNoNewcomerBlocksForever(long seed) {
     Random random = new Random(seed);
     for (int steps = random.nextInt(1, 20); steps > 0; steps--) {

@@ -14,6 +14,7 @@ import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.server.TextClient;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.Seeds;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks that malicious requests are cheap to reject, get a clear error, and leave the member
  * available.
  */
+@CampaignPart("requests")
 final class HostileClientTest {
   @TempDir Path directory;
   private SecuredMember member;

@@ -12,6 +12,7 @@ import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.Version;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.Prerequisites;
 import dev.balsa.testing.Seeds;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * KnownDifferences}.
  */
 @SystemTest
+@CampaignPart("comparison")
 final class EtcdComparisonTest {
   private static final int STEPS = Effort.choose(400, 400, 2_000);
   private static final ServerSettings SETTINGS =

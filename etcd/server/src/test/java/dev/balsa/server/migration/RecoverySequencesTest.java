@@ -3,6 +3,7 @@ package dev.balsa.server.migration;
 import static dev.balsa.server.migration.RecoverySequence.OPERATIONS;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.RareStates;
 import dev.balsa.testing.Seeds;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @SystemTest
 @Execution(CONCURRENT)
+@CampaignPart("models")
 class RecoverySequencesTest {
   @RegisterExtension static final RareStates<?> RARE = RecoverySequence.RARE;
 

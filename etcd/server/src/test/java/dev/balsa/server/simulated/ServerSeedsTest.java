@@ -13,6 +13,7 @@ import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.simulator.plan.Fault;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @FaultsTest
 @Execution(CONCURRENT)
+@CampaignPart("servers")
 class ServerSeedsTest {
   private static final long FAULTS_NANOS = 6_000 * MILLI;
   private static final long CALL_INTERVAL_NANOS = 12 * MILLI;

@@ -28,6 +28,7 @@ import dev.balsa.server.stepped.AutoSteppedCluster;
 import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.server.transport.RawHttp2.Frame;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.RareStates;
@@ -61,6 +62,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * drawn requests meet an obstacle. The budget's clock stands still, so it reclaims nothing.
  */
 @Execution(CONCURRENT)
+@CampaignPart("models")
 class ReusedConnectionTest {
   private static final int BUDGET_BYTES = 4 << 20;
   private static final int BODY_BYTES_MAX = 200_000;

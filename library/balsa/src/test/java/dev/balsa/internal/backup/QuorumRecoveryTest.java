@@ -19,6 +19,7 @@ import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.FencedDirectory;
 import dev.balsa.log.directory.FencedDirectory.Cause;
 import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.filesystem.CrashPoints;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@CampaignPart("engine")
 class QuorumRecoveryTest {
   private static final MemberSettings SETTINGS =
       MemberSettings.DEFAULT

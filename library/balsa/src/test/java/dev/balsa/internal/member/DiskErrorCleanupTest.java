@@ -6,6 +6,7 @@ import dev.balsa.Clusters;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testing.SystemTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @SystemTest
+@CampaignPart("models")
 final class DiskErrorCleanupTest {
   private static final int KIB = 1 << 10;
   private static final String VALUE = "v".repeat(2 * KIB);

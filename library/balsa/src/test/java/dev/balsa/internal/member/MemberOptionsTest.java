@@ -22,6 +22,7 @@ import dev.balsa.net.tls.TlsSockets;
 import dev.balsa.node.Build;
 import dev.balsa.node.sessions.SessionCommand;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.OptionModel;
 import dev.balsa.testing.SystemTest;
@@ -40,8 +41,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@CampaignPart("models")
 class MemberOptionsTest {
-  private static final int SEEDS = Effort.choose(2, 20, 500);
+  private static final int SEEDS = Effort.choose(2, 2, 500);
   private static final Volume LARGE = new Volume(1L << 40, false);
 
   /** Too small for the default quota, so that an explicit quota differs from the default. */

@@ -10,6 +10,7 @@ import dev.balsa.Balsa;
 import dev.balsa.ClientBuilder;
 import dev.balsa.Credentials;
 import dev.balsa.net.tls.SelfSignedCa;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.OptionModel;
 import dev.balsa.testing.Ports;
@@ -23,6 +24,7 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@CampaignPart("models")
 class ClientOptionsTest {
   private final String endpoint = "127.0.0.1:" + Ports.reserve();
 
@@ -66,7 +68,7 @@ class ClientOptionsTest {
 
     assertThat(model.names())
         .containsExactlyInAnyOrderElementsOf(fluentMethods(ClientBuilder.class));
-    model.check(Effort.choose(3, 10, 100), List.of(this::connect));
+    model.check(Effort.choose(3, 3, 100), List.of(this::connect));
   }
 
   private Map<String, String> connect(List<Consumer<ClientBuilder>> options) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.Balsa;
 import dev.balsa.ClientBuilder;
 import dev.balsa.MemberBuilder;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.OptionModel;
 import java.io.File;
@@ -42,6 +43,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Tests what the properties select and how mistakes are reported, without starting a member. */
+@CampaignPart("models")
 class BalsaPropertiesTest {
   /** Properties, and the calls that they cause on a member's and on a client's builder. */
   private static final String PROPERTIES =
@@ -103,7 +105,7 @@ class BalsaPropertiesTest {
         options -> callsOf(bind((mode + " " + String.join(" ", options)).strip()), isClient);
 
     OptionModel.assertEffects(mode, Map.of(), subject.configure(List.of()), MODES.get(mode));
-    model.check(Effort.choose(1, 10, 100), List.of(subject));
+    model.check(Effort.choose(1, 1, 100), List.of(subject));
   }
 
   private Map<String, String> callsOf(BalsaProperties properties, boolean isClient) {

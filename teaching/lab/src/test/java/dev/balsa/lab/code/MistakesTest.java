@@ -7,6 +7,7 @@ import static dev.balsa.lab.code.Stage.RESTART;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.json.JsonWriter;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The checker finds the classic mistakes, and accuses no correct solution. */
 @FaultsTest
+@CampaignPart("code")
 final class MistakesTest {
   private static final String UP_TO_DATE =
       "request.lastLogTerm() > log.lastTerm() || (request.lastLogTerm() == log.lastTerm()"

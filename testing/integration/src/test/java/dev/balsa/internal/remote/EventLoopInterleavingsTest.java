@@ -7,6 +7,7 @@ import static java.util.concurrent.Executors.callable;
 import dev.balsa.interleavings.Interleavings;
 import dev.balsa.interleavings.Schedule;
 import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 @FaultsTest
 @ExtendWith(Interleavings.class)
+@CampaignPart("threads")
 class EventLoopInterleavingsTest {
   private final ApplicationThreads threads =
       (ApplicationThreads)

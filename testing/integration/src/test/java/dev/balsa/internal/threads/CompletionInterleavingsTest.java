@@ -6,6 +6,7 @@ import static java.util.concurrent.Executors.callable;
 
 import dev.balsa.interleavings.Interleavings;
 import dev.balsa.interleavings.Schedule;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 @FaultsTest
 @ExtendWith(Interleavings.class)
+@CampaignPart("threads")
 class CompletionInterleavingsTest {
   @Test
   void aBlockedTaskDelaysNoOther() {

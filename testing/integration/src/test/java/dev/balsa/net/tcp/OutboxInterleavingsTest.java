@@ -6,6 +6,7 @@ import static dev.balsa.interleavings.Schedule.concurrently;
 import dev.balsa.interleavings.Interleavings;
 import dev.balsa.interleavings.Schedule;
 import dev.balsa.node.PeerMessage;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 @FaultsTest
 @ExtendWith(Interleavings.class)
+@CampaignPart("threads")
 class OutboxInterleavingsTest {
   private static final PeerMessage MESSAGE = new PeerMessage.SnapshotRequest(0);
 

@@ -7,6 +7,7 @@ import dev.balsa.interleavings.Interleavings;
 import dev.balsa.interleavings.Schedule;
 import dev.balsa.node.agents.Mailbox.Lane;
 import dev.balsa.node.agents.Mailbox.Limits;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 /** Tests every {@link AgentRunner}, together with a real mailbox and lifecycle. */
 @FaultsTest
 @ExtendWith(Interleavings.class)
+@CampaignPart("threads")
 class RunnerInterleavingsTest {
   static final List<String> RUNNERS = List.of("dedicated", "core", "core, virtual caller");
 

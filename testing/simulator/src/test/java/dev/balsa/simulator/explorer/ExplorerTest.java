@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Raft;
 import dev.balsa.core.Recovered;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Searches the models. {@code -Dbalsa.models=reads,transfer} selects some of them, and {@code
  * -Dbalsa.cost=5} replaces their costs.
  */
+@CampaignPart("explorer")
 class ExplorerTest {
   /** The table of visited states takes 12 bytes for each. */
   private static final int STATES_MAX = Effort.choose(500_000, 500_000, 8_000_000);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.balsa.simulator.explorer.MutantRuns;
 import dev.balsa.testing.CampaignOnly;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.provider.FieldSource;
  * Checks that the explorer detects planted bugs. {@code -Dbalsa.mutants=M01,R3} limits {@link
  * #findsPlantedBugs} to some of them.
  */
+@CampaignPart("mutants")
 class ExplorerMutantsTest {
   /** The cost up to which progress is checked. Safety is checked in all runs. */
   static final int PROGRESS_COST_MAX = 2;
@@ -85,6 +88,16 @@ class ExplorerMutantsTest {
               heartbeat 2 isolating [1, 3]
               """));
 
+  @Test
+  @FaultsTest
+  void everyMutantStillApplies() {
+    Stream<String> ids =
+        Stream.concat(
+            MUTANTS_BY_MODEL.stream().flatMap(model -> Stream.of(model.getValue().split(" "))),
+            REGRESSIONS.stream().map(Regression::mutant));
+    assertThat(ids).allSatisfy(id -> assertThat(mutant(id).source()).isNotEmpty());
+  }
+
   @ParameterizedTest
   @FieldSource("REGRESSIONS")
   @CampaignOnly
@@ -140,8 +153,11 @@ class ExplorerMutantsTest {
   }
 
   private static Class<?> load(String id) throws IOException, ClassNotFoundException {
-    Mutant mutant = id.equals(Y7.id()) ? Y7 : Mutants.named(id);
-    return MutantLoader.of(mutant).loadClass(MutantRuns.class.getName());
+    return MutantLoader.of(mutant(id)).loadClass(MutantRuns.class.getName());
+  }
+
+  private static Mutant mutant(String id) {
+    return id.equals(Y7.id()) ? Y7 : Mutants.named(id);
   }
 
   /** Requires a violation that its scenario reproduces, and returns its reason. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.simulator.Report;
 import dev.balsa.simulator.Swarm;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import java.util.stream.LongStream;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that the seeds used for mutants pass on unmodified code. */
 @FaultsTest
+@CampaignPart("mutants")
 class MutantSeedsTest {
   private static final int SEEDS = Effort.choose(5, 5, Mutant.SEEDS_HARD);
 

@@ -116,8 +116,8 @@ final class MutantsOfReplication {
               "LD3",
               "leader takes a snapshot of entries that are not on its disk",
               "engine/node/src/main/java/dev/balsa/node/agents/UnsyncedEntries.java",
-              "if (!isUnsynced(take.meta().index())) {",
-              "if (take.meta().index() > 0) {"),
+              "if (isUnsynced(take.meta().index())) {",
+              "if (take.meta().index() < 0) {"),
           hard(
               "ABA",
               "truncated tail counted as durable when its write completes",

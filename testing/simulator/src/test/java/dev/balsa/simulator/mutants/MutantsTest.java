@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.balsa.testing.CampaignOnly;
+import dev.balsa.testing.CampaignPart;
+import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -18,11 +20,12 @@ import org.junit.jupiter.api.TestFactory;
  * Checks that the simulator detects planted bugs. {@code -Dbalsa.mutants=M01,R3} selects some of
  * them.
  */
-@CampaignOnly
+@CampaignPart("mutants")
 class MutantsTest {
   private static final int THREADS = 2;
 
   @Test
+  @FaultsTest
   void everyMutantStillApplies() {
     assertThat(Mutants.ALL).allSatisfy(mutant -> assertThat(mutant.source()).isNotEmpty());
     assertThat(Mutants.ALL).extracting(Mutant::id).doesNotHaveDuplicates();
@@ -30,6 +33,7 @@ class MutantsTest {
 
   /** Each mutant is a separate test, so that a long run stays within the test timeout. */
   @TestFactory
+  @CampaignOnly
   Stream<DynamicTest> detectsPlantedBugs() {
     List<Mutant> chosen = chosen();
     ExecutorService executor = Executors.newFixedThreadPool(THREADS);

@@ -24,6 +24,7 @@ import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.recipes.Hold;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import dev.balsa.testkit.RecipeRun;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks the contract of a client's backend, in both modes, on an unreliable network. */
 @FaultsTest
 @QuickTest
+@CampaignPart("recipes")
 class ClientSeedsTest {
   /** Two clients of each mode, and faults that spare member 1, whose store is the reference. */
   private static final class Run implements AutoCloseable {

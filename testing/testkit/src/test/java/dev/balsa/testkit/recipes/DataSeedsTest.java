@@ -13,6 +13,7 @@ import dev.balsa.recipes.DistributedSet;
 import dev.balsa.recipes.IdGenerator;
 import dev.balsa.recipes.MapChange;
 import dev.balsa.recipes.NearCache;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.Seeds;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Model-based tests of the recipes that do not use a hold. */
 @FaultsTest
+@CampaignPart("recipes")
 class DataSeedsTest {
   /** The number of keys that a client loads with one request. */
   private static final int PAGE_KEYS = 1000;

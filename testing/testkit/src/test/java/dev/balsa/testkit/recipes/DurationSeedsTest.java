@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.Balsa;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.recipes.LeaderElection;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.Seeds;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @FaultsTest
 @QuickTest
+@CampaignPart("recipes")
 class DurationSeedsTest {
   /** The time for the requests of a call. */
   private static final int SLACK_MILLIS = 300;

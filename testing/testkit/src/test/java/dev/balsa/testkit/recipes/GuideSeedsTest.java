@@ -28,6 +28,7 @@ import dev.balsa.recipes.MapChange;
 import dev.balsa.recipes.MapPage;
 import dev.balsa.recipes.Registration;
 import dev.balsa.recipes.Subscription;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import dev.balsa.testkit.ApplicationRun;
@@ -65,6 +66,7 @@ import org.junit.jupiter.api.parallel.Execution;
 @SuppressWarnings(
     "try") // The examples are verbatim, and name resources that only the text refers to.
 @Execution(CONCURRENT)
+@CampaignPart("guide")
 class GuideSeedsTest {
   private static final int SEEDS = 3;
 

@@ -15,6 +15,7 @@ import dev.balsa.recipes.DistributedReadWriteLock;
 import dev.balsa.recipes.DistributedSemaphore;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.RareStates;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the invariants of the recipes that rely on the member's lease. */
 @FaultsTest
+@CampaignPart("recipes")
 class HoldSeedsTest {
   private enum State {
     GRANT_WHILE_LOST_HOLDER_WORKS,

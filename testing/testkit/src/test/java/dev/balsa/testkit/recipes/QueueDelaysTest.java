@@ -22,8 +22,10 @@ import dev.balsa.internal.requests.Requests;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedQueue;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testkit.SeededClusters;
 import dev.balsa.testkit.TestCluster;
@@ -47,6 +49,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests delayed elements and the backoff after a failed attempt. */
+@CampaignPart("models")
 class QueueDelaysTest {
   /** The documented rounding of a short delay, and the time until the leader notices an expiry. */
   private static final Duration LATENESS_MAX = ofSeconds(4);
@@ -81,6 +84,8 @@ class QueueDelaysTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @FaultsTest
+  @QuickTest
   void elementsAreNeitherEarlyNorLateNorLost(long seed) throws InterruptedException {
     SplittableRandom random = new SplittableRandom(seed);
     List<Balsa> instances = List.of(cluster.member(1), cluster.client(), cluster.etcdClient());

@@ -3,6 +3,8 @@ package dev.balsa.testkit.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.testing.CampaignOnly;
+import dev.balsa.testing.CampaignPart;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Sources;
 import java.io.File;
 import java.io.IOException;
@@ -25,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Plants one safety bug at a time in the production classes and expects a simulation to violate the
  * matching property. The same seeds pass without the bug. See docs/library/recipes/tests.md.
  */
-@CampaignOnly
+@CampaignPart("recipes")
 class RecipeMutantsTest {
   private static final int SEEDS_MAX = 60;
   private static final String LIBRARY = "library/balsa/src/main/java/dev/balsa/";
@@ -204,6 +206,7 @@ class RecipeMutantsTest {
   }
 
   @Test
+  @FaultsTest
   void everyBugStillApplies() throws IOException {
     for (Bug bug : BUGS) {
       bug.source();
@@ -212,6 +215,7 @@ class RecipeMutantsTest {
 
   @ParameterizedTest
   @MethodSource("bugs")
+  @CampaignOnly
   void testDetectsBug(Bug bug) throws Exception {
     Throwable otherFailure = null;
     try (URLClassLoader loader = libraryWith(bug)) {

@@ -8,6 +8,7 @@ import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.Registration;
 import dev.balsa.recipes.Subscription;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import dev.balsa.testkit.RecipeRun;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the invariants of registered entries, and of the states that {@code follow} delivers. */
 @FaultsTest
+@CampaignPart("recipes")
 class StateSeedsTest {
   private record Owner(Program program, Hold hold) {}
 

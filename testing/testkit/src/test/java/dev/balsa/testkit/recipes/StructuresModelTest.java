@@ -17,6 +17,7 @@ import dev.balsa.recipes.DistributedSet;
 import dev.balsa.recipes.DistributedValue;
 import dev.balsa.recipes.MapChange;
 import dev.balsa.recipes.Transaction;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
@@ -65,6 +66,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @FaultsTest
 @QuickTest
+@CampaignPart("recipes")
 class StructuresModelTest {
   /** All structures have this name, so that overlapping keys would show. */
   private static final String NAME = "x";

@@ -8,6 +8,7 @@ import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.Hold;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.RecipeRun.Program;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * wait has its own name, so that no other change can make up for a missed event.
  */
 @FaultsTest
+@CampaignPart("recipes")
 class WaitSeedsTest {
   @FunctionalInterface
   private interface Call {

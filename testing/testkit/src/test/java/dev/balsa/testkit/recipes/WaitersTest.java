@@ -36,6 +36,7 @@ import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.Registration;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.BalsaTest;
@@ -59,6 +60,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Counts the work of the blocking recipes, and checks that their waiters survive a watch gap. */
 @BalsaTest(members = 1)
+@CampaignPart("models")
 class WaitersTest {
   private static final int FEW = 20;
   private static final int MANY = Effort.choose(200, 200, 2000);
