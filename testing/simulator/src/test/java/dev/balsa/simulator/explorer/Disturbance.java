@@ -71,7 +71,8 @@ record Disturbance(Kind kind, Delivery delivery, int occurrence, int isolated) i
         boolean endsOther = kind == Kind.FREE || kind == Kind.SYNC;
         if (!server.removed() && (endsOther || kinds.contains(kind))) {
           for (Input input : inputs(kind, server, cluster)) {
-            moves.add(new Disturbance(kind, Delivery.local(server.id(), input), 1, 0));
+            Delivery delivery = Delivery.of(sender(input), server.id(), input);
+            moves.add(new Disturbance(kind, delivery, 1, 0));
           }
         }
       }
@@ -82,6 +83,17 @@ record Disturbance(Kind kind, Delivery delivery, int occurrence, int isolated) i
       moves.add(new Disturbance(Kind.RELEASE, held.get(i), occurrence, 0));
     }
     return moves;
+  }
+
+  /** A forwarded request crosses the network, so the faults of messages apply to it. */
+  private static long sender(Input input) {
+    return switch (input) {
+      case Input.Notify(Event.Propose write) when write.forwarder() != HardState.NONE ->
+          write.forwarder();
+      case Input.Notify(Event.Read read) when read.forwarder() != HardState.NONE ->
+          read.forwarder();
+      default -> Delivery.LOCAL;
+    };
   }
 
   private static List<Input> inputs(Kind kind, ServerState server, Cluster cluster) {

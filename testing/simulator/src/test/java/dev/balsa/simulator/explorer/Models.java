@@ -79,6 +79,15 @@ final class Models {
           lose AppendEntriesResponse 2->1
           """;
 
+  /** A read that server 2 has forwarded is held, and so is a copy of its committed write. */
+  private static final String REQUESTS_HELD =
+      """
+      forward_write 1 from 2
+      repeat 1 from 2
+      forward_read 1 from 2
+      hold 1 from 2
+      """;
+
   static final List<Model> ALL =
       List.of(
           new Model("election", 3)
@@ -240,9 +249,26 @@ final class Models {
               .withLearner()
               .withTarget(1, 2, 3, 4)
               .startingWith(ONE_LEADER)
-              .allowing(FORWARD_WRITE, CHANGE, LOSE)
-              .reaching(RarePath.FOLLOWER_COMMITTED_FIRST)
-              .upTo(2));
+              .allowing(FORWARD_WRITE, CHANGE, TIMEOUT, LOSE)
+              .reaching(RarePath.FOLLOWER_COMMITTED_FIRST, RarePath.CHANGE_TAKEN_OVER)
+              .upTo(2),
+          // The leader and the learner are a majority of the new voters, but not of the old ones.
+          new Model("reads-in-changes", 3)
+              .withLearner()
+              .withTarget(1, 4)
+              .startingWith(ONE_LEADER + "change 1 to [1, 4]\nlose AppendEntries 1->2 #2")
+              .allowing(FORWARD_READ, HEARTBEAT, TIMEOUT, LOSE)
+              .reaching(
+                  RarePath.READ_CONFIRMED_BY_FORWARDER,
+                  RarePath.CHANGE_TAKEN_OVER,
+                  RarePath.READS_LOST)
+              .upTo(2),
+          new Model("late-requests", 3)
+              .withTarget(1, 3)
+              .startingWith(ONE_LEADER + REQUESTS_HELD)
+              .allowing(FORWARD_READ, CHANGE, TIMEOUT, REPEAT)
+              .reaching(RarePath.FOLLOWER_COMMITTED_FIRST, RarePath.READ_CONFIRMED_BY_FORWARDER)
+              .upTo(3));
 
   private Models() {}
 

@@ -51,6 +51,7 @@ class ExplorerMutantsTest {
           Map.entry("forwarded-figure-8", "FC4"),
           Map.entry("forwarded-writes", "FC5"),
           Map.entry("forwarded-changes", "FC6"),
+          Map.entry("reads-in-changes", "FR4"),
           Map.entry("membership", "M30b"),
           Map.entry("shrink", "M36"),
           Map.entry("full-disks", "F3"));
@@ -63,6 +64,16 @@ class ExplorerMutantsTest {
           Mutant.CORE + "State.java",
           "if (index > committedHereIndex && hardStateDurable()) {",
           "if (index > committedHereIndex) {");
+
+  /** Only a read at a deposed leader whose change has reached no other voter shows this bug. */
+  private static final Mutant FR4 =
+      Mutant.usual(
+          "FR4",
+          "a forwarder confirms a read with a majority of the new voters alone",
+          Mutant.CORE + "Leader.java",
+          "state.isQuorumWith(read.forwarder())",
+          "new Configuration(state.configuration().voters())"
+              + ".isQuorum(voter -> voter == state.id() || voter == read.forwarder())");
 
   /** A bug that the core once had, and the run that the explorer printed for it. */
   record Regression(String mutant, String model, String reason, String scenario) {}
@@ -157,7 +168,10 @@ class ExplorerMutantsTest {
   }
 
   private static Mutant mutant(String id) {
-    return id.equals(Y7.id()) ? Y7 : Mutants.named(id);
+    return Stream.of(Y7, FR4)
+        .filter(own -> own.id().equals(id))
+        .findAny()
+        .orElseGet(() -> Mutants.named(id));
   }
 
   /** Requires a violation that its scenario reproduces, and returns its reason. */
