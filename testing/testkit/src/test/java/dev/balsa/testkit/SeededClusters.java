@@ -23,6 +23,10 @@ import java.util.stream.Stream;
 
 /** Starts simulated clusters in the {@link TestConfiguration} of a seed. */
 public final class SeededClusters {
+  /** Enough simulated time for the requests of a call, but less than a heartbeat interval. */
+  public static final Duration ROUND_TRIPS =
+      Duration.ofMillis(Settings.DEFAULT.heartbeatMillis() / 2);
+
   private static final int ELECTION_MILLIS = Settings.DEFAULT.electionTimeoutMillis();
   private static final int REQUEST_MILLIS = NodeLimits.DEFAULT.timeouts().requestTimeoutMillis();
   private static final int LEASE_MILLIS = MemberSettings.DEFAULT.leaseSeconds() * 1000;

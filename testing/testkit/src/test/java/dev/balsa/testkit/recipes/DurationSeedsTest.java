@@ -17,6 +17,7 @@ import dev.balsa.testkit.SeededClusters;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -133,6 +134,27 @@ class DurationSeedsTest {
         }
       }
       run.finish();
+    }
+  }
+
+  /** A barrier is left out, because its event is another wait. */
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void waitAfterItsEventTakesOnlyItsRoundTrips(long seed) throws Exception {
+    try (Run run = new Run(seed)) {
+      for (Wait wait : EnumSet.complementOf(EnumSet.of(Wait.BARRIER))) {
+        for (Balsa balsa : run.instances) {
+          String name = wait.name() + run.instances.indexOf(balsa);
+          obstruct(wait, run.random.nextBoolean() ? balsa : run.cluster.member(2), name).close();
+          run.cluster.advance(ofMillis(run.random.nextInt(SLACK_MILLIS)));
+          Duration timeout = SeededClusters.duration(run.random).plus(SeededClusters.ROUND_TRIPS);
+          Duration start = run.cluster.elapsed();
+          assertThat(succeeds(wait, balsa, name, timeout)).as(name).isTrue();
+          assertThat(run.cluster.elapsed().minus(start))
+              .as(name)
+              .isLessThan(SeededClusters.ROUND_TRIPS);
+        }
+      }
     }
   }
 

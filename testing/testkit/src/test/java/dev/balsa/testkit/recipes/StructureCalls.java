@@ -13,11 +13,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +87,7 @@ final class StructureCalls {
     drawn.addMapReads();
     drawn.addMapWrites();
     drawn.addCollectionViews();
+    drawn.addIdioms();
     drawn.addValue();
     drawn.addCounter();
     drawn.addSet();
@@ -209,6 +213,36 @@ final class StructureCalls {
     call("asSet.add", s -> s.set.asSet().add(key), m -> m.set.add(key));
   }
 
+  /** What applications write around the calls: defaults, and functions that reject a value. */
+  private void addIdioms() {
+    call(
+        "asMap.getOrDefault",
+        s -> s.map.asMap().getOrDefault(key, next),
+        m -> m.map.getOrDefault(key, next));
+    call(
+        "asMap.computeIfAbsent",
+        s -> s.map.asMap().computeIfAbsent(key, same -> next),
+        m -> Objects.requireNonNullElse(m.putIfAbsent(key, next, PERMANENT), next));
+    UnaryOperator<@Nullable Long> validating =
+        old -> Optional.ofNullable(function.apply(old)).orElseThrow();
+    call(
+        "map.compute that may throw",
+        s -> caught(() -> s.map.compute(key, validating)),
+        m -> caught(() -> m.computeKeepingTime(key, validating)));
+    call(
+        "value.compute that may throw",
+        s -> caught(() -> s.value.compute(validating)),
+        m -> caught(() -> m.value = validating.apply(m.value)));
+  }
+
+  private static @Nullable Object caught(Supplier<@Nullable Long> call) {
+    try {
+      return call.get();
+    } catch (NoSuchElementException thrown) {
+      return "thrown";
+    }
+  }
+
   private void addValue() {
     call("value.get", s -> s.value.get(), m -> m.value);
     call("value.getAsync", s -> s.value.getAsync().join(), m -> m.value);
@@ -300,6 +334,14 @@ final class StructureCalls {
         "asMap.replaceAll",
         s -> s.map.asMap().replaceAll((each, old) -> next),
         m -> m.keys().forEach(each -> m.computeKeepingTime(each, old -> next)));
+    run(
+        "asMap.entrySet.setValue",
+        s -> s.map.asMap().entrySet().forEach(entry -> entry.setValue(next)),
+        m -> m.keys().forEach(each -> m.write(each, next, PERMANENT)));
+    run(
+        "asMap.keySet.removeIf",
+        s -> s.map.asMap().keySet().removeIf(each -> each.startsWith(key)),
+        m -> m.keys().forEach(each -> m.writeIf(each.startsWith(key), each, null)));
     run(
         "asMap.values.removeIf",
         s -> s.map.asMap().values().removeIf(value -> value == expected),

@@ -4,10 +4,17 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.Balsa;
+import dev.balsa.core.Bytes;
 import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.queue.QueueKeys;
 import dev.balsa.internal.requests.KeyLayout;
+import dev.balsa.kv.Commands;
 import dev.balsa.kv.Store;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedDeque;
@@ -16,6 +23,7 @@ import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.DistributedSet;
 import dev.balsa.recipes.DistributedValue;
 import dev.balsa.recipes.MapChange;
+import dev.balsa.recipes.Subscription;
 import dev.balsa.recipes.Transaction;
 import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
@@ -46,6 +54,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -62,7 +71,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * and a client of etcd take one step each, at the same time. A step is a call or a transaction. In
  * some order, the steps must give the same results on the model, the same changes to every
  * listener, and the same contents and times to live afterward. The model has no transactions: it
- * makes their calls one after another.
+ * makes their calls one after another. Between rounds, listeners come and go and the data ages.
  */
 @FaultsTest
 @QuickTest
@@ -105,7 +114,15 @@ class StructuresModelTest {
 
   private record Outcome(Step step, List<String> results) {}
 
+  private record Listener(Subscription subscription, List<MapChange<String, Long>> heard) {
+    static Listener on(Balsa balsa) {
+      List<MapChange<String, Long>> heard = new ArrayList<>();
+      return new Listener(balsa.map(NAME, Long.class).listen(heard::add), heard);
+    }
+  }
+
   private enum State {
+    AGED,
     TRANSACTION_RUNS_THREE_TIMES,
     CALL_AFTER_CLEAR_IN_TRANSACTION,
     POLL_AFTER_ADD_TO_EMPTY_DEQUE,
@@ -120,7 +137,7 @@ class StructuresModelTest {
   private long seed;
 
   static LongStream seeds() {
-    return Seeds.take(Effort.choose(1, 3, 200));
+    return Seeds.take(Effort.choose(1, 3, 200), 16, 17, 21);
   }
 
   @ParameterizedTest
@@ -131,15 +148,18 @@ class StructuresModelTest {
     try (TestCluster cluster = SeededClusters.start(3, seed)) {
       List<Balsa> instances =
           List.of(cluster.member(1), cluster.member(2), cluster.client(), cluster.etcdClient());
-      List<List<MapChange<String, Long>>> heard = new ArrayList<>();
-      for (Balsa instance : instances) {
-        heard.add(new ArrayList<>());
-        var unused = instance.map(NAME, Long.class).listen(heard.getLast()::add);
-      }
+      List<Listener> listeners = new ArrayList<>(instances.stream().map(Listener::on).toList());
+      List<Listener> closed = new ArrayList<>();
       StructuresModel model = new StructuresModel();
       List<Integer> kinds = List.of();
       for (int round = 0; round < ROUNDS; round++) {
-        kinds = round % ROUNDS_PER_SUBSET == 0 ? drawKinds() : kinds;
+        if (round % ROUNDS_PER_SUBSET == 0) {
+          kinds = drawKinds();
+          model = random.nextInt(3) == 0 ? age(cluster) : model;
+          listeners.add(Listener.on(any(instances)));
+          closed.add(listeners.remove(random.nextInt(listeners.size())));
+          closed.getLast().subscription.close();
+        }
         List<CompletableFuture<Outcome>> running = new ArrayList<>();
         for (Balsa instance : instances) {
           Step step = drawStep(kinds);
@@ -150,6 +170,8 @@ class StructuresModelTest {
         cluster.advance(Duration.ofMillis(100));
         StructuresModel found = read(any(instances), ((EmbeddedMember) cluster.member(1)).store());
 
+        var heard = listeners.stream().map(Listener::heard).toList();
+        assertThat(closed).as("round %s", round).allMatch(each -> each.heard.isEmpty());
         assertThat(heard).as("round %s", round).containsOnly(heard.getFirst());
         List<List<String>> changes = byRevision(heard.getFirst());
         assertThat(hasOrder(model, outcomes, changes, found))
@@ -168,7 +190,41 @@ class StructuresModelTest {
           model.delayedElements = 0;
         }
       }
+      Balsa alone = any(instances);
+      StructureCalls.draw(random).forEach(call -> checkRoundTrips(cluster, alone, call));
     }
+  }
+
+  /** Produces what long use would: numbers about to outgrow an int, and a compacted history. */
+  private StructuresModel age(TestCluster cluster) {
+    EmbeddedMember member = (EmbeddedMember) cluster.member(1);
+    long number = (1L << any(List.of(31, 32, 53))) - random.nextInt(1, 4);
+    member.counter(NAME).set(number);
+    Function<Bytes, PutRequest> element =
+        prefix -> PutRequest.of(PutSequentialRequest.key(prefix, number), Bytes.utf8("7"));
+    for (var request :
+        List.of(
+            element.apply(KeyLayout.deque(NAME)),
+            element.apply(new QueueKeys(KeyLayout.queue(NAME)).ready()),
+            new CompactionRequest(member.store().revision()))) {
+      var unused = member.raftNode().propose(Commands.encode(request, StoreLimits.DEFAULT));
+    }
+    cluster.advance(Duration.ofMillis(100));
+    StructuresModel aged = read(member, member.store());
+    assertThat(List.of(aged.deque, aged.queue)).allMatch(elements -> elements.contains(7L));
+    RARE.count(seed, State.AGED, true);
+    return aged;
+  }
+
+  /** Without rivals, no call waits for a heartbeat, a pause or another timer. */
+  private void checkRoundTrips(TestCluster cluster, Balsa balsa, Call call) {
+    // An update that finds its key changed makes the next one pause for a few round trips.
+    cluster.advance(SeededClusters.ROUND_TRIPS.multipliedBy(4));
+    Duration start = cluster.elapsed();
+    take(balsa, new Step(List.of(call), call.place() == Place.IN_TRANSACTION, false));
+    assertThat(cluster.elapsed().minus(start))
+        .as("-Dbalsa.seed=%s: %s on %s", seed, call.name(), balsa)
+        .isLessThan(SeededClusters.ROUND_TRIPS);
   }
 
   /** Random steps seldom meet in a given way, so each call also meets each change of its data. */
