@@ -7,9 +7,11 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidator;
+import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.PKIXParameters;
+import java.security.cert.PKIXReason;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
@@ -35,10 +37,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies certificate chains and host names by the rules of Go's {@code crypto/x509}, which etcd
- * uses. Thread-safe.
+ * uses. A path must also pass the JDK's PKIX validator; see
+ * docs/design/membership.md#certificate-paths. Thread-safe.
  *
- * <p>The JDK's verifier would accept and reject other certificates than etcd does. It ignores a
- * trust anchor's dates, extensions and name constraints, accepts SHA-1 signatures, requires the
+ * <p>The JDK's trust manager would accept and reject other certificates than etcd does. It ignores
+ * a trust anchor's dates, extensions and name constraints, accepts SHA-1 signatures, requires the
  * {@code digitalSignature} key usage, takes the common name for a host name, accepts partial
  * wildcards, and rejects host names with an underscore.
  */
@@ -210,7 +213,7 @@ final class ChainVerifier extends X509ExtendedTrustManager {
         try {
           checkIssuer(issuer, below);
           if (cas.contains(issuer)) {
-            checkPolicies(below, issuer);
+            checkPkix(below, issuer);
             return true;
           }
           if (completes(Stream.concat(below.stream(), Stream.of(issuer)).toList())) {
@@ -271,20 +274,47 @@ final class ChainVerifier extends X509ExtendedTrustManager {
       }
     }
 
-    /** Leaves this rarely used check to the JDK's validator. */
-    private void checkPolicies(List<X509Certificate> path, X509Certificate root)
+    /** Runs the JDK's validator, which is also the only check of certificate policies. */
+    private void checkPkix(List<X509Certificate> path, X509Certificate anchor)
         throws GeneralSecurityException {
-      if (path.stream().allMatch(each -> each.getExtensionValue(POLICY_CONSTRAINTS) == null)) {
-        return;
-      }
-      CertPathValidator validator = CertPathValidator.getInstance("PKIX");
-      PKIXParameters parameters = new PKIXParameters(Set.of(new TrustAnchor(root, null)));
+      PKIXParameters parameters = new PKIXParameters(Set.of(new TrustAnchor(anchor, null)));
       parameters.setDate(Date.from(now));
       parameters.setRevocationEnabled(false);
       parameters.setPolicyQualifiersRejected(false);
-      validator.validate(
-          CertificateFactory.getInstance("X.509").generateCertPath(path), parameters);
+      try {
+        CertPathValidator.getInstance("PKIX")
+            .validate(CertificateFactory.getInstance("X.509").generateCertPath(path), parameters);
+      } catch (CertPathValidatorException | RuntimeException failure) {
+        // The validator throws unchecked exceptions for some names and name constraints.
+        if (!(failure instanceof CertPathValidatorException invalid && isWaived(invalid, path))) {
+          throw new CertificateException(
+              "the JDK's PKIX validator rejects the certificate chain: " + failure, failure);
+        }
+        // It stops at the first failure. It ignores an anchor's name constraints, so splitting the
+        // path at the issuer lets it finish.
+        int issuer = invalid.getIndex() + 1;
+        checkPkix(path.subList(issuer, path.size()), anchor);
+        checkPkix(path.subList(0, issuer), path.get(issuer));
+      }
     }
+  }
+
+  /**
+   * Returns whether a failure may be due to a rule for name constraints that Go does not have. The
+   * JDK constrains the common name of a certificate without a DNS name, and a URI constraint does
+   * not permit subdomains. A path with policy constraints cannot be checked in parts.
+   */
+  private static boolean isWaived(CertPathValidatorException failure, List<X509Certificate> path)
+      throws CertificateException {
+    if (failure.getReason() != PKIXReason.INVALID_NAME
+        || path.stream().anyMatch(each -> each.getExtensionValue(POLICY_CONSTRAINTS) != null)) {
+      return false;
+    }
+    List<Integer> kinds =
+        AlternativeName.of(path.get(failure.getIndex())).stream()
+            .map(AlternativeName::kind)
+            .toList();
+    return !kinds.contains(AlternativeName.DNS_NAME) || kinds.contains(AlternativeName.URI_NAME);
   }
 
   private void checkAllowedNames(X509Certificate leaf, String side) throws CertificateException {

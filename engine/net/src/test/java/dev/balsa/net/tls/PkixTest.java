@@ -1,0 +1,88 @@
+package dev.balsa.net.tls;
+
+import static dev.balsa.net.tls.TestCertificate.CA;
+import static dev.balsa.net.tls.TestCertificate.HOST;
+import static dev.balsa.net.tls.TestCertificate.extension;
+import static dev.balsa.net.tls.TestCertificate.issue;
+import static dev.balsa.net.tls.TestCertificate.permits;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Tests that a path must also pass the JDK's validator, except for the waived rules. */
+class PkixTest {
+  private final Instant now = Instant.now();
+  private final Instant tomorrow = now.plusSeconds(86_400);
+  private final TestCertificate root;
+
+  PkixTest() throws GeneralSecurityException {
+    root = issue(null, "root", tomorrow, CA);
+  }
+
+  @Test
+  void rejectsPathThatOnlyPkixRejects() throws Exception {
+    assertRejected(issue(constrainedCa(root), "leaf", tomorrow, HOST));
+  }
+
+  @Test
+  void waiverOfCommonNameLeavesTheRestOfThePathChecked() throws Exception {
+    TestCertificate upper = issue(root, "upper", tomorrow, CA, permits("member"));
+    verify(issue(issue(upper, "lower", tomorrow, CA), "leaf", tomorrow, HOST));
+    assertRejected(issue(constrainedCa(upper), "leaf", tomorrow, HOST));
+  }
+
+  @Test
+  void uriConstraintPermitsSubdomains() throws Exception {
+    byte[] subtree = Der.sequence(Der.ascii(AlternativeName.URI_NAME, "a.test"));
+    byte[] constraint = extension("2.5.29.30", Der.sequence(Der.of(0xa0, subtree)));
+    byte[] uri = Der.ascii(AlternativeName.URI_NAME, "spiffe://x.a.test/y");
+    byte[] names =
+        extension("2.5.29.17", Der.sequence(Der.ascii(AlternativeName.DNS_NAME, "x"), uri));
+    verify(issue(issue(root, "middle", tomorrow, CA, constraint), "leaf", tomorrow, names));
+  }
+
+  @Test
+  void waiverDoesNotBypassPolicyConstraints() throws Exception {
+    byte[] policyRequired = extension("2.5.29.36", Der.sequence(Der.of(0x80, new byte[] {1})));
+    TestCertificate middle = issue(root, "middle", tomorrow, CA, permits("member"), policyRequired);
+    assertRejected(issue(middle, "leaf", tomorrow, TestCertificate.KEY_ENCIPHERMENT));
+  }
+
+  /** The JDK throws an unchecked exception when it compares two names of this kind. */
+  @Test
+  void rejectsConstraintThatPkixCannotEvaluate() throws Exception {
+    byte[] other = Der.of(0xa0, Der.oid("1.2.3"), Der.of(0xa0, Der.utf8("x")));
+    byte[] constraint = extension("2.5.29.30", Der.sequence(Der.of(0xa1, Der.sequence(other))));
+    TestCertificate middle = issue(root, "middle", tomorrow, CA, constraint);
+    assertRejected(issue(middle, "leaf", tomorrow, extension("2.5.29.17", Der.sequence(other))));
+  }
+
+  /** Returns a CA with a noncritical constraint on directory names, which Go ignores. */
+  private TestCertificate constrainedCa(TestCertificate issuer) throws GeneralSecurityException {
+    byte[] name = root.certificate().getSubjectX500Principal().getEncoded();
+    byte[] permitted = Der.sequence(Der.of(0xa0, Der.sequence(Der.of(0xa4, name))));
+    return issue(issuer, "constrained", tomorrow, CA, extension("2.5.29.30", permitted));
+  }
+
+  private void assertRejected(TestCertificate leaf) {
+    assertThatThrownBy(() -> verify(leaf))
+        .isInstanceOf(CertificateException.class)
+        .hasMessageContaining("PKIX validator rejects");
+  }
+
+  private void verify(TestCertificate leaf) throws CertificateException {
+    X509Certificate[] chain =
+        Stream.iterate(leaf, Objects::nonNull, TestCertificate::issuer)
+            .map(TestCertificate::certificate)
+            .toArray(X509Certificate[]::new);
+    new ChainVerifier(List.of(root.certificate()), null, TlsRules.defaults(false), () -> now)
+        .checkClientTrusted(chain, "EC");
+  }
+}
