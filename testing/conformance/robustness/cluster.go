@@ -16,19 +16,22 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hanwen/go-fuse/v2/fuse"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 	"golang.org/x/time/rate"
 
+	"balsa/conformance/disk"
 	"balsa/conformance/member"
 )
 
-// A cluster has three members. Each has its own network namespace, and the test's namespace routes
+// Each member of a cluster has its own network namespace, and the test's namespace routes
 // between them, so that it can drop the packets between two members without affecting clients.
 type cluster struct {
 	t       *testing.T
 	nodes   []*node
 	limiter *rate.Limiter // paces the traffic
+	supply  disk.Supply
 }
 
 // The traffic is light while the test waits for something else than revisions, such as a starting JVM.
@@ -41,18 +44,23 @@ type node struct {
 	revision atomic.Int64 // in the latest response to a local read
 	down     bool         // stopped on purpose
 	joined   bool
+	disk     *disk.Disk // nil if the data is on the real disk
+	mount    *fuse.Server
 }
 
-func startCluster(t *testing.T, dir string) *cluster {
+func startCluster(t *testing.T, dir string, s setup) *cluster {
 	c := &cluster{t: t, limiter: rate.NewLimiter(lightRate, 20)}
 	c.must(os.WriteFile("/proc/sys/net/ipv4/ip_forward", []byte("1"), 0))
 	c.ip("link set lo up")
-	for i := range 3 {
+	for i := range s.members {
 		n := &node{Member: member.New(t, "nsenter", fmt.Sprint("m", i)), host: fmt.Sprintf("10.0.%d.2", i)}
 		n.Dir, n.ClientURL, n.PeerURL = filepath.Join(dir, n.Name), "http://"+n.host+":2379", "http://"+n.host+":2380"
 		// Frequent snapshots, as with the flags for etcd in start.
 		n.Env = []string{"BALSA_SNAPSHOT_EVERY=8KiB", "BALSA_SNAPSHOT_KEPT=4KiB"}
 		c.must(os.MkdirAll(n.Dir, 0o700))
+		if s.fuse {
+			c.attachDisk(n)
+		}
 		c.ip("netns add %s", n.Name)
 		c.ip("link add name %s up type veth peer name eth0 netns %[1]s", n.Name)
 		c.ip("address add 10.0.%d.1/24 dev %s", i, n.Name)
@@ -70,6 +78,28 @@ func startCluster(t *testing.T, dir string) *cluster {
 		c.must(err)
 	}
 	return c
+}
+
+func (n *node) dataDir() string { return filepath.Join(n.Dir, "data") }
+
+// attachDisk puts a member's data on a disk that can lose power. A failed run keeps a copy of the data.
+func (c *cluster) attachDisk(n *node) {
+	c.must(os.Mkdir(n.dataDir(), 0o700))
+	n.disk = disk.New(&c.supply)
+	c.mount(n)
+	c.t.Cleanup(func() {
+		n.Stop(syscall.SIGKILL)
+		if c.t.Failed() {
+			c.must(os.CopyFS(n.dataDir()+"-copy", os.DirFS(n.dataDir())))
+		}
+		c.must(n.mount.Unmount())
+	})
+}
+
+func (c *cluster) mount(n *node) {
+	var err error
+	n.mount, err = n.disk.Mount(n.dataDir(), false)
+	c.must(err)
 }
 
 func (c *cluster) must(err error) {

@@ -53,7 +53,7 @@ func TestRun(t *testing.T) {
 	traffic.RequestTimeout, traffic.WatchTimeout = time.Second, time.Second // the defaults suit only an idle machine
 	debug.SetGCPercent(400)
 	log := zaptest.NewLogger(t)
-	c := startCluster(t, *directory)
+	c := startCluster(t, *directory, scenario.setup)
 	w := newWorkload(c, log)
 	defer func() {
 		if t.Failed() {
@@ -73,7 +73,7 @@ func TestRun(t *testing.T) {
 		c.advance(random.Int63n(50))
 		target, role := c.leader(), "leader"
 		if !fault.leader {
-			target, role = c.others(target)[random.Intn(2)], "follower"
+			target, role = c.others(target)[random.Intn(len(c.nodes)-1)], "follower"
 		}
 		log.Sugar().Infof("At revision %d: %s %s (%s)", c.revision(), fault.name, target.Name, role)
 		fault.inject(c, target)
@@ -132,7 +132,7 @@ func (w *workload) start(profile traffic.Traffic) {
 		}
 	})
 	watchers := traffic.WatchDefault
-	watchers.MemberClientCount, watchers.ClusterClientCount = 3, 1
+	watchers.MemberClientCount, watchers.ClusterClientCount = len(endpoints), 1
 	keys, storage := traffic.NewKeyStore(10, "key"), traffic.NewKubernetesStorage()
 	w.must(traffic.SimulateKeyValueTraffic(w.ctx, &w.loops, &traffic.KeyValueHigh, endpoints, w.clients, profile, traffic.RunTrafficLoopParam{
 		QPSLimiter: w.limiter, IDs: ids, LeaseIDStorage: identity.NewLeaseIDStorage(), KeyStore: keys, Storage: storage, Finish: w.finished,

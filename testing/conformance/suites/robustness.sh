@@ -1,6 +1,6 @@
-# etcd's robustness traffic and validators, on three members with faults. testing/conformance/README.md describes a run.
+# etcd's robustness traffic and validators, on clusters with faults. testing/conformance/README.md describes a run.
 #
-#   ROBUSTNESS_RUNS=50  the number of runs (default 5); --only '7 12' selects runs by number instead
+#   ROBUSTNESS_RUNS=50  the number of runs (default 9); --only '7 12' selects runs by number instead
 #   ROBUSTNESS_JOBS=2   the number of runs at a time (default 1)
 
 prepare() { build_tests robustness ./robustness; }
@@ -22,7 +22,7 @@ run() {
   mkdir bin && write_etcd_wrapper || return
   export CONFORMANCE_SERVER=$work/bin/etcd
   check 'the driver rejects corrupted histories' "$work/robustness.test" -test.run '^TestCheck'
-  for number in ${only:-$(seq "${ROBUSTNESS_RUNS:-5}")}; do
+  for number in ${only:-$(seq "${ROBUSTNESS_RUNS:-9}")}; do
     while [ "$(jobs -rp | wc -l)" -ge "${ROBUSTNESS_JOBS:-1}" ]; do wait -n; done
     one_run "$number" &
   done

@@ -1,10 +1,10 @@
 package dev.balsa.cli.launcher;
 
-import dev.balsa.testing.SystemTest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.testing.Sources;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,5 @@
 package dev.balsa.internal.member;
 
-import java.util.Objects;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.CodecException;
 import dev.balsa.internal.backend.Withdrawable;
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -204,7 +204,9 @@ final class CommandGate {
     }
     deadlines.remove(key);
     Obstacle lasting = confirmed == null ? null : obstacle(key, confirmed, type, command);
-    if (provisional == null || Objects.equals(provisional, confirmed) || !member.isConnected(other)) {
+    if (provisional == null
+        || Objects.equals(provisional, confirmed)
+        || !member.isConnected(other)) {
       deadlines.remove(key.provisional());
       return lasting;
     }

@@ -1,11 +1,11 @@
 package dev.balsa.internal.member;
 
-import java.util.Objects;
 import dev.balsa.internal.machine.MachineType;
 import dev.balsa.internal.machine.SchemaAnnouncement;
 import dev.balsa.internal.machine.SchemaAnnouncement.Subject;
 import dev.balsa.log.directory.MemberId;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
