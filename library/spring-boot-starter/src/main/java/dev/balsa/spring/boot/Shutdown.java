@@ -28,11 +28,17 @@ final class Shutdown implements BeanFactoryPostProcessor, DisposableBean {
 
   /** Passes on the library's warnings once the JDK has removed the handlers of its own logging. */
   private static final class LateWarnings extends Handler {
+    private final Log log;
+
+    LateWarnings(Log log) {
+      this.log = log;
+    }
+
     @Override
     public void publish(LogRecord line) {
       if (line.getLevel().intValue() >= Level.WARNING.intValue()
           && Logger.getLogger("").getHandlers().length == 0) {
-        LOG.warn(new SimpleFormatter().formatMessage(line), line.getThrown());
+        log.warn(new SimpleFormatter().formatMessage(line), line.getThrown());
       }
     }
 
@@ -55,7 +61,12 @@ final class Shutdown implements BeanFactoryPostProcessor, DisposableBean {
 
   @Override
   public void destroy() {
-    Handler lateWarnings = new LateWarnings();
+    destroy(LOG);
+  }
+
+  /** Runs the steps, and passes the warnings that would otherwise be lost to the given log. */
+  void destroy(Log log) {
+    Handler lateWarnings = new LateWarnings(log);
     List<Logger> loggers =
         List.of(Logger.getLogger("dev.balsa.internal"), Logger.getLogger("dev.balsa.recipes"));
     loggers.forEach(logger -> logger.addHandler(lateWarnings));

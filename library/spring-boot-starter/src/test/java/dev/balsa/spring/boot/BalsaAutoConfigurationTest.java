@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.ConsoleHandler;
 import java.util.logging.Logger;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.apache.commons.logging.impl.NoOpLog;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,19 +60,25 @@ class BalsaAutoConfigurationTest {
   @Test
   void anElectionThatIsLeftToExpireIsLoggedAlthoughTheJdkHasClosedItsLogging() {
     List<String> logged = new CopyOnWriteArrayList<>();
-    var log = Logger.getLogger(Shutdown.class.getName());
-    log.setFilter(line -> logged.add(line.getMessage()));
+    var log =
+        new NoOpLog() {
+          @Override
+          public void warn(Object message, Throwable thrown) {
+            logged.add(message.toString());
+          }
+        };
     var root = Logger.getLogger("");
     var handlers = List.of(root.getHandlers());
     handlers.forEach(root::removeHandler);
     try {
       runner
           .withPropertyValues("balsa.local=true")
-          .run(context ->
-              context.getBean(BalsaMember.class).election("job").campaign().waitUntilLeader());
+          .run(context -> {
+            context.getBean(BalsaMember.class).election("job").campaign().waitUntilLeader();
+            context.getBean(Shutdown.class).destroy(log);
+          });
     } finally {
       handlers.forEach(root::addHandler);
-      log.setFilter(null);
     }
     assertThat(logged).anyMatch(line -> line.contains("/election/job is left to expire"));
   }
