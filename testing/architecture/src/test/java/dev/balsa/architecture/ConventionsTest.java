@@ -128,6 +128,9 @@ final class ConventionsTest {
         .and()
         // It owns its process.
         .doNotHaveFullyQualifiedName("dev.balsa.server.Server")
+        .and()
+        // It overrides these methods, and passes on only the application's own calls.
+        .doNotHaveFullyQualifiedName("dev.balsa.internal.threads.ApplicationFuture")
         .should(
             avoid(
                 "the JDK would keep the application's class loader; use Daemons",
