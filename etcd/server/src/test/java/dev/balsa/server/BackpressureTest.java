@@ -30,9 +30,9 @@ import org.junit.jupiter.api.Test;
 class BackpressureTest {
   private static final int WRITES = 50;
 
-  /** A transaction that takes about a quarter of the window. */
+  /** A transaction that takes about a quarter of the window before that has grown. */
   private static final String EXPENSIVE =
-      "compare{key:'x' range_end:'y'} ".repeat(128) + "success{request_put{key:'expensive'}}";
+      "compare{key:'x' range_end:'y'} ".repeat(16) + "success{request_put{key:'expensive'}}";
 
   private final StaleMember stale = new StaleMember(true);
 
