@@ -23,11 +23,6 @@
     </dependency>
     <dependency>
       <groupId>dev.balsa</groupId>
-      <artifactId>balsa-client</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.balsa</groupId>
       <artifactId>balsa-etcd-client</artifactId>
     </dependency>
     <dependency>

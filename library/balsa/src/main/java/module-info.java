@@ -18,12 +18,18 @@ module dev.balsa {
   exports dev.balsa.internal.backend to
       dev.balsa.client,
       dev.balsa.testkit;
+  exports dev.balsa.internal.builder to
+      dev.balsa.testkit;
   exports dev.balsa.internal.machine to
       dev.balsa.testkit;
   exports dev.balsa.internal.member to
       dev.balsa.testkit;
   exports dev.balsa.internal.remote to
       dev.balsa.client,
+      dev.balsa.testkit;
+  exports dev.balsa.internal.running to
+      dev.balsa.testkit;
+  exports dev.balsa.internal.settings to
       dev.balsa.testkit;
   exports dev.balsa.internal.threads to
       dev.balsa.client,
@@ -33,5 +39,5 @@ module dev.balsa {
   uses dev.balsa.MemberBuilder;
 
   provides dev.balsa.MemberBuilder with
-      dev.balsa.internal.member.EmbeddedMemberBuilder;
+      dev.balsa.internal.builder.EmbeddedMemberBuilder;
 }

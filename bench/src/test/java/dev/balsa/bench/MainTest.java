@@ -17,8 +17,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.json.JsonMapper;
 
 class MainTest {
@@ -36,23 +34,6 @@ class MainTest {
         .setOut(new PrintWriter(out))
         .setErr(new PrintWriter(err))
         .execute(args.toArray(String[]::new));
-  }
-
-  /**
-   * Runs the benchmarks that need no build of the program. Those that reject failed writes get a
-   * single member, so that no pause can cause a leader change.
-   */
-  @SystemTest
-  @ParameterizedTest
-  @CsvSource({
-    "library --members=1 --outstanding=4 --seconds=0.1 --warm-up=0, writesPerSecond",
-  })
-  void benchmarkRunsAtMinimumSize(String command, String key) {
-    assertThat(run(command)).as("%s", err).isZero();
-    assertThat(new JsonMapper().readTree(out.toString()).path(key).isNumber())
-        .as("%s", out)
-        .isTrue();
-    assertThat(directory).isEmptyDirectory();
   }
 
   /** A leader change or a failed request appears in the results, and does not fail the run. */
@@ -73,8 +54,8 @@ class MainTest {
 
   @Test
   void outOfRangeOptionIsUsageError() {
-    assertThat(run("library --members=10")).isEqualTo(2);
-    assertThat(err.toString()).hasLineCount(1).contains("--members");
+    assertThat(run("recipes --rounds=0")).isEqualTo(2);
+    assertThat(err.toString()).hasLineCount(1).contains("--rounds");
     assertThat(directory).isEmptyDirectory();
   }
 

@@ -40,9 +40,9 @@ class MainTest {
 
   @Test
   void benchPointsToSeparateScript() {
-    Run run = Run.of("bench", "library", "--seconds", "1");
+    Run run = Run.of("bench", "far", "--seconds", "1");
     assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).hasLineCount(1).contains("bin/bench library --seconds 1");
+    assertThat(run.err()).hasLineCount(1).contains("bin/bench far --seconds 1");
   }
 
   @ParameterizedTest

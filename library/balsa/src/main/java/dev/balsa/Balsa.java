@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 public interface Balsa extends AutoCloseable {
   /** {@return a new builder for a member that runs in this process} */
   static MemberBuilder builder() {
-    return provider(MemberBuilder.class, "dev.balsa.internal.member.EmbeddedMemberBuilder")
+    return provider(MemberBuilder.class, "dev.balsa.internal.builder.EmbeddedMemberBuilder")
         .orElseThrow();
   }
 

@@ -1,9 +1,9 @@
 package dev.balsa;
 
-import dev.balsa.internal.member.EmbeddedMemberBuilder;
+import dev.balsa.internal.builder.EmbeddedMemberBuilder;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.internal.member.MemberSettings;
-import dev.balsa.internal.member.StoreMemory;
+import dev.balsa.internal.settings.MemberSettings;
+import dev.balsa.internal.settings.StoreMemory;
 import dev.balsa.net.NetLimits;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.testing.Await;

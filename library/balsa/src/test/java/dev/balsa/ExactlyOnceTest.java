@@ -3,7 +3,7 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.internal.member.EmbeddedMember;
-import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.node.sessions.SessionLimits;
 import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.testing.Await;

@@ -9,7 +9,7 @@ import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.recipes.DistributedValue;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;

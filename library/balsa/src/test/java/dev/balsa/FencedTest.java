@@ -8,7 +8,7 @@ import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.BalsaStartException.Kind;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.disk.FileDisk;

@@ -2,7 +2,7 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;

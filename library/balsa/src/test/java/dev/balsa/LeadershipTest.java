@@ -10,7 +10,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.MemberState;
 import dev.balsa.core.RoleName;
 import dev.balsa.internal.member.EmbeddedMember;
-import dev.balsa.internal.member.Leadership;
+import dev.balsa.internal.running.Leadership;
 import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.recipes.DistributedValue;

@@ -8,7 +8,7 @@ import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.MalformedBytesException;
-import dev.balsa.internal.member.RemoteSessions;
+import dev.balsa.internal.running.RemoteSessions;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;

@@ -6,7 +6,7 @@ import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.node.Build;
 import dev.balsa.node.RequestException;
 import dev.balsa.testing.Await;

@@ -131,9 +131,4 @@ public abstract class Benchmark implements Callable<Integer> {
   protected final void print(List<Row> rows) {
     print(json ? ResultTable.json(rows) : ResultTable.markdown(rows));
   }
-
-  /** Like {@link #print(List)}, but the table has a column for each row. */
-  protected final void printTransposed(List<Row> rows) {
-    print(json ? ResultTable.json(rows) : ResultTable.transposed(rows));
-  }
 }

@@ -23,27 +23,13 @@ public final class ResultTable {
 
   /** Returns a table with a line for each row. */
   public static String markdown(List<Row> rows) {
-    List<String> headings = headings(rows);
+    List<String> headings =
+        rows.stream().flatMap(row -> row.cells().keySet().stream()).distinct().toList();
     List<List<String>> lines = new ArrayList<>(List.of(headings));
     for (Row row : rows) {
       lines.add(headings.stream().map(heading -> row.cells().getOrDefault(heading, "")).toList());
     }
     return align(lines);
-  }
-
-  /** Returns a table with a column for each row, which suits few rows with many cells. */
-  public static String transposed(List<Row> rows) {
-    List<List<String>> lines = new ArrayList<>();
-    for (String heading : headings(rows)) {
-      List<String> line = new ArrayList<>(List.of(heading));
-      rows.forEach(row -> line.add(row.cells().getOrDefault(heading, "")));
-      lines.add(line);
-    }
-    return align(lines);
-  }
-
-  private static List<String> headings(List<Row> rows) {
-    return rows.stream().flatMap(row -> row.cells().keySet().stream()).distinct().toList();
   }
 
   /** Aligns columns of numbers to the right and all others to the left. */

@@ -11,7 +11,6 @@ import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.net.NetLimits;
 import dev.balsa.net.NetSettings;
-import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.Security;
 import dev.balsa.net.tcp.TcpTransport;
 import dev.balsa.node.NodeSettings;
@@ -50,19 +49,12 @@ record BalsaContestant(
                 certificates == null
                     ? new Security.LoopbackOnly()
                     : certificates.issue(config.id()),
-                new MapStateMachine(snapshots),
-                Contestant.TIMEOUT_MILLIS));
+                new MapStateMachine(snapshots)));
   }
 
-  /** Starts a member with the default settings and without snapshots. */
-  static BalsaContestant start(MemberConfig config, Security security) throws IOException {
-    return start(config, security, new MapStateMachine(), 0);
-  }
-
-  /** Starts a member whose election and idle timeouts are at least the given time. */
+  /** Starts a member whose election and idle timeouts outlast the suspension between turns. */
   private static BalsaContestant start(
-      MemberConfig config, Security security, MapStateMachine machine, int timeoutMillisMin)
-      throws IOException {
+      MemberConfig config, Security security, MapStateMachine machine) throws IOException {
     DataDirectory directory =
         DataDirectory.open(
             config.directory(), CLUSTER_ID, config.id(), Bootstrap.of(CLUSTER_ID, config.ids()));
@@ -76,11 +68,11 @@ record BalsaContestant(
                     peers,
                     security,
                     TemporaryCertificates.CLUSTER)
-                .withLimits(netLimits(timeoutMillisMin)));
+                .withLimits(netLimits()));
     long seed = directory.identity().directoryId() + config.id();
     NodeSettings settings = NodeSettings.of(config.id(), new Configuration(config.ids()), seed);
     Settings consensus = settings.consensus();
-    int electionMillis = Math.max(timeoutMillisMin, consensus.electionTimeoutMillis());
+    int electionMillis = Math.max(Contestant.TIMEOUT_MILLIS, consensus.electionTimeoutMillis());
     settings =
         settings.withConsensus(consensus.withTimes(electionMillis, consensus.heartbeatMillis()));
     RaftNode node =
@@ -88,10 +80,10 @@ record BalsaContestant(
     return new BalsaContestant(directory, transport, node, machine);
   }
 
-  private static NetLimits netLimits(int idleMillisMin) {
+  private static NetLimits netLimits() {
     NetLimits.Timeouts timeouts = NetLimits.DEFAULT.timeouts();
     return NetLimits.DEFAULT.withTimeouts(
-        timeouts.withIdleMillis(Math.max(idleMillisMin, timeouts.idleMillis())));
+        timeouts.withIdleMillis(Math.max(Contestant.TIMEOUT_MILLIS, timeouts.idleMillis())));
   }
 
   @Override
@@ -102,10 +94,6 @@ record BalsaContestant(
   @Override
   public CompletableFuture<?> propose(byte[] command) {
     return node.propose(Bytes.wrap(command));
-  }
-
-  long messagesSent() {
-    return transport.status().values().stream().mapToLong(PeerConnectionStatus::framesOut).sum();
   }
 
   @Override

@@ -44,7 +44,7 @@ public final class Contestant {
   private Contestant(InProcessCluster<LibraryMember> cluster)
       throws IOException, InterruptedException {
     this.cluster = cluster;
-    this.writes = new NumberedWrites(cluster, BYTES);
+    this.writes = new NumberedWrites(cluster);
   }
 
   /** Takes turns, then exits the JVM: with code 1 if a write failed or is missing on a member. */

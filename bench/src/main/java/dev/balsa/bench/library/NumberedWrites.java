@@ -14,16 +14,14 @@ final class NumberedWrites {
 
   private final InProcessCluster<? extends LibraryMember> cluster;
   private final LibraryMember leader;
-  private final int bytes;
   private final AtomicLong next = new AtomicLong();
   private final MapStateMachine acknowledged = new MapStateMachine();
 
   /** Waits for a leader. */
-  NumberedWrites(InProcessCluster<? extends LibraryMember> cluster, int bytes)
+  NumberedWrites(InProcessCluster<? extends LibraryMember> cluster)
       throws IOException, InterruptedException {
     this.cluster = cluster;
     this.leader = cluster.awaitLeader(LibraryMember::isLeader);
-    this.bytes = bytes;
   }
 
   LoadGenerator start(int outstanding) {
@@ -32,7 +30,7 @@ final class NumberedWrites {
 
   private CompletableFuture<?> propose() {
     long number = next.getAndIncrement();
-    byte[] command = MapStateMachine.command(number % KEYS, number, bytes);
+    byte[] command = MapStateMachine.command(number % KEYS, number, Contestant.BYTES);
     // Responses arrive in log order, so the same write to a key wins here as on the members.
     return leader.propose(command).thenRun(() -> acknowledged.apply(Bytes.wrap(command)));
   }

@@ -2,7 +2,6 @@ package dev.balsa.bench.library;
 
 import dev.balsa.bench.framework.Benchmark;
 import dev.balsa.bench.framework.ChartOption;
-import dev.balsa.bench.framework.OutstandingOption;
 import dev.balsa.core.Check;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +33,12 @@ public final class PeersBench extends Benchmark {
   /** Runs the code for small batches often, and leaves CPU time for the compilers. */
   private static final int WARM_UP_OUTSTANDING = 4;
 
-  @Mixin private final OutstandingOption outstanding = new OutstandingOption();
+  @Option(
+      names = "--outstanding",
+      split = ",",
+      defaultValue = "1,64,1024",
+      description = "Numbers of concurrent writes to measure (default: ${DEFAULT-VALUE}).")
+  private List<Integer> outstanding = List.of();
 
   @Option(
       names = "--warm-up",
@@ -58,10 +62,11 @@ public final class PeersBench extends Benchmark {
 
   @Override
   protected boolean run(Path directory) throws IOException, InterruptedException {
+    outstanding.forEach(each -> Check.range("--outstanding", each, 1, 100_000));
     Check.range("--warm-up", warmUpSeconds, 0, 600);
     Check.range("--rounds", rounds, 1, 100);
     // The levels ascend, so that work left over from a heavy load does not fall into a light one.
-    List<Integer> levels = outstanding.levels().stream().distinct().sorted().toList();
+    List<Integer> levels = outstanding.stream().distinct().sorted().toList();
     Files.createDirectories(OUTPUT);
     List<ContestantProcess> jvms = new ArrayList<>();
     try {

@@ -3,7 +3,7 @@ package dev.balsa.bench.recipes;
 import dev.balsa.bench.framework.InProcessCluster;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.telemetry.RequestObserver;
 import java.io.IOException;
 import java.nio.file.Path;

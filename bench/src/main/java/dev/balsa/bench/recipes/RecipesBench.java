@@ -6,7 +6,7 @@ import dev.balsa.bench.framework.ChartOption;
 import dev.balsa.bench.framework.Row;
 import dev.balsa.bench.framework.Samples;
 import dev.balsa.core.Check;
-import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.settings.MemberSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -42,16 +42,4 @@ class ResultTableTest {
             | c     |     1 |      |\
             """);
   }
-
-  @Test
-  void transposedTableHasColumnPerRow() {
-    assertThat(ResultTable.transposed(ROWS))
-        .isEqualTo(
-            """
-            | name | a "b" | c |
-            |------|------:|--:|
-            | n    | 1,024 | 1 |
-            | CPU  |  12.3 |   |\
-            """);
-  }
 }

@@ -2,7 +2,7 @@ package dev.balsa.bench.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
@@ -29,10 +29,6 @@ class RecipeRunnerTest {
       for (Workload workload : Workload.ALL) {
         // Only lower bounds, because a leader change can cause retries.
         assertThat(workload.goal().meets(runner.count(workload, 2))).as(workload.name()).isTrue();
-      }
-      WaitersRunner waiters = new WaitersRunner(cluster.members());
-      for (BlockingRecipe recipe : BlockingRecipe.values()) {
-        assertThat(waiters.measure(recipe, 6, 1).requests()).as(recipe.label()).isGreaterThan(1);
       }
     }
   }

@@ -3,7 +3,7 @@ package dev.balsa.cli.server;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.kv.ExceededLimits;
 import dev.balsa.kv.StartingPoint;
 import dev.balsa.kv.StoreBuilder;

@@ -1,7 +1,7 @@
 package dev.balsa.cli.server;
 
-import dev.balsa.internal.member.MemberSettings;
-import dev.balsa.internal.member.StoreMemory;
+import dev.balsa.internal.settings.MemberSettings;
+import dev.balsa.internal.settings.StoreMemory;
 import dev.balsa.kv.StoreLimits;
 
 /**

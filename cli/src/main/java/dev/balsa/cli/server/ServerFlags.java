@@ -1,7 +1,7 @@
 package dev.balsa.cli.server;
 
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsSockets;
 import dev.balsa.server.Advertisement;

@@ -10,7 +10,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.internal.member.StoreMemory;
+import dev.balsa.internal.settings.StoreMemory;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.Member;
 import dev.balsa.internal.member.MemberAssembly;
-import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.server.ServerConfig;
 import dev.balsa.server.config.ServerSettings;

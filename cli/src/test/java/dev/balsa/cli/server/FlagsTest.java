@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.balsa.cli.Run;
-import dev.balsa.internal.member.StoreMemory;
+import dev.balsa.internal.settings.StoreMemory;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.Volume;
 import dev.balsa.node.sessions.SessionLimits;

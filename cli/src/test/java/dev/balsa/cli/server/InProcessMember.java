@@ -2,8 +2,8 @@ package dev.balsa.cli.server;
 
 import static dev.balsa.testing.Await.LONG_MILLIS;
 
-import dev.balsa.internal.member.MemberSettings;
-import dev.balsa.internal.member.StoreMemory;
+import dev.balsa.internal.settings.MemberSettings;
+import dev.balsa.internal.settings.StoreMemory;
 import dev.balsa.node.Build;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.server.Server;

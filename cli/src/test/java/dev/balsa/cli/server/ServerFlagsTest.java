@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.cli.output.Failure;
-import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.node.ScrubLimits;

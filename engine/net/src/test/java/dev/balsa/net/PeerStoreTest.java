@@ -29,11 +29,11 @@ class PeerStoreTest {
   @EnumSource(names = {"DIRECTORY_CHANGED", "DIRECTORY_REPLACED"})
   void blankDirectoryIsFencedByAnyPeer(RejectionReason reason) throws Exception {
     try (DataDirectory directory = DataDirectory.open(temp, 7, 3, Bootstrap.JOINING);
-        PeerStore keeper = new PeerStore(directory, true)) {
-      keeper.on(rejection(reason, false));
-      assertThat(keeper.fenced().isDone()).isFalse();
-      keeper.on(rejection(reason, true));
-      assertThat(Await.result(keeper.fenced()))
+        PeerStore peerStore = new PeerStore(directory, true)) {
+      peerStore.on(rejection(reason, false));
+      assertThat(peerStore.fenced().isDone()).isFalse();
+      peerStore.on(rejection(reason, true));
+      assertThat(Await.result(peerStore.fenced()))
           .hasMessageContaining("this member ID was previously used with another data directory");
     }
   }

@@ -79,6 +79,7 @@ public final class RandomMessages {
                   "höst:" + size(),
                   count()),
               count(),
+              random.nextBoolean(),
               count(),
               random.nextInt(128));
       case 17 ->

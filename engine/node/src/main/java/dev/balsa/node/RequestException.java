@@ -40,6 +40,8 @@ public abstract sealed class RequestException extends RuntimeException {
        * identifies the leader.
        */
       NOT_LEADER,
+      /** The disk of this member is full, but a majority has space. Clients should use another. */
+      MEMBER_DISK_FULL,
       /** The leader rejected the operation for now. The message gives the reason. */
       REJECTED,
       /**

@@ -3,7 +3,7 @@ package dev.balsa.server;
 import dev.balsa.BalsaMember;
 import dev.balsa.MemberStatus;
 import dev.balsa.internal.member.EmbeddedMember;
-import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.log.Daemons;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsContext;

@@ -4,7 +4,7 @@ import dev.balsa.core.Configuration;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.net.tcp.AddressInUseException;

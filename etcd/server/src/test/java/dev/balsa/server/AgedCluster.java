@@ -7,7 +7,7 @@ import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.internal.member.StoreMemory;
+import dev.balsa.internal.settings.StoreMemory;
 import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.history.History;
 import dev.balsa.kv.requests.KeyValue;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.internal.member.StoreMemory;
+import dev.balsa.internal.settings.StoreMemory;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.rpc.ServedMember;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;

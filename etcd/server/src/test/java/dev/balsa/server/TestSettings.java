@@ -4,8 +4,8 @@ import static dev.balsa.testing.Await.LONG_MILLIS;
 
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.etcd.client.ClientSettings;
-import dev.balsa.internal.member.MemberSettings;
-import dev.balsa.internal.member.StoreMemory;
+import dev.balsa.internal.settings.MemberSettings;
+import dev.balsa.internal.settings.StoreMemory;
 import dev.balsa.node.Build;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.ServerSettings;

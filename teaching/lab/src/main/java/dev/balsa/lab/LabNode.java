@@ -3,7 +3,7 @@ package dev.balsa.lab;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.lab.nodefiles.ConsoleWording;
 import dev.balsa.lab.nodefiles.DirectorySettings;
 import dev.balsa.lab.nodefiles.Layout;

@@ -2,8 +2,8 @@ package dev.balsa.lab;
 
 import dev.balsa.core.Check;
 import dev.balsa.core.Settings;
-import dev.balsa.internal.member.MemberSettings;
-import dev.balsa.internal.member.StoreMemory;
+import dev.balsa.internal.settings.MemberSettings;
+import dev.balsa.internal.settings.StoreMemory;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.node.SnapshotLimits;
 import java.util.List;

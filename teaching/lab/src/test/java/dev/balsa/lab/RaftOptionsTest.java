@@ -2,8 +2,8 @@ package dev.balsa.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.internal.member.MemberSettings;
-import dev.balsa.internal.member.StoreMemory;
+import dev.balsa.internal.settings.MemberSettings;
+import dev.balsa.internal.settings.StoreMemory;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 

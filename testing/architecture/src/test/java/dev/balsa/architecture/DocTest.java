@@ -125,12 +125,10 @@ final class DocTest {
             .map(file -> file.getFileName().toString().replace(".java", ""))
             .collect(Collectors.toSet());
     for (Path page : pages()) {
-      if (!page.endsWith("comparison.md")) { // names the tests of other libraries
-        assertThat(TEST.matcher(Files.readString(page)).results().map(name -> name.group(1)))
-            .filteredOn(name -> !tests.contains(name))
-            .as("unknown tests in %s", page)
-            .isEmpty();
-      }
+      assertThat(TEST.matcher(Files.readString(page)).results().map(name -> name.group(1)))
+          .filteredOn(name -> !tests.contains(name))
+          .as("unknown tests in %s", page)
+          .isEmpty();
     }
   }
 

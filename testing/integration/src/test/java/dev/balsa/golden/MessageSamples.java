@@ -65,7 +65,7 @@ final class MessageSamples {
     for (ChangeRequest.Kind kind : ChangeRequest.Kind.values()) {
       all.put(
           "ForwardedChange " + kind,
-          new ForwardedChange(1, new ChangeRequest(kind, 2, "a:2380", 5), 3, 6, 4));
+          new ForwardedChange(1, new ChangeRequest(kind, 2, "a:2380", 5), 3, true, 6, 4));
     }
     for (ForwardedChangeResponse.Outcome outcome : ForwardedChangeResponse.Outcome.values()) {
       all.put(

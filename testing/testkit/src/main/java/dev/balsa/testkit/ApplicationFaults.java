@@ -16,9 +16,40 @@ import org.jspecify.annotations.Nullable;
 
 /** Chooses when and where the faults of an {@link ApplicationRun} strike, and for how long. */
 final class ApplicationFaults {
+  /*
+   * These values were tuned together, until the test kit found every bug that had been planted in
+   * sample applications. A change to any draw, or to their order, also changes what each seed does.
+   */
+
+  /** Between faults, the application needs time to recover and to reach new code. */
   private static final int CALM_MILLIS_MAX = 3_000;
+
+  /** The calls that rely on a hold, or that belong together, are among the next few. */
   private static final int WAITS_MAX = 8;
+
+  /** A successor may act in the next millisecond, or only after 2^12 ms. */
   private static final int HOLD_MILLIS_BITS = 13;
+
+  /** Overlapping faults often take the majority, and nothing then happens, so they are rare. */
+  private static final int OVERLAP_ODDS = 4;
+
+  /** A site is rarely paused again, because a loop that polls its hold would attract all faults. */
+  private static final int REPEATED_PAUSE_ODDS = 4;
+
+  /** A new call site is sometimes skipped, so that the calls after it get faults too. */
+  private static final int SKIPPED_SITE_ODDS = 4;
+
+  /** A member without an application makes no calls, so some victims are chosen at random. */
+  private static final int RANDOM_VICTIM_ODDS = 3;
+
+  /** A short pause lets the first hold that another process learns of end it. */
+  private static final int SHORT_PAUSE_QUARTER_LEASES = 2;
+
+  /** The others may learn of unrelated holds earlier, so a long pause outlasts the lease anyway. */
+  private static final int LONG_PAUSE_QUARTER_LEASES = 5;
+
+  /** Enough to commit a compaction, so that it has happened when the fault ends. */
+  private static final Duration COMPACTION_TIME = Duration.ofMillis(100);
 
   /** A request takes a few milliseconds, and the fault may strike at any point on its way. */
   private static final int REQUEST_MICROS_MAX = 4_000;
@@ -91,6 +122,7 @@ final class ApplicationFaults {
 
   /** Injects the next fault, and returns when it is over. */
   void next() {
+    // A paused holder reveals missing fencing, so half of the faults aim at one.
     Host holder = lastHolder != null && random.nextBoolean() ? awaitHolder(lastHolder) : null;
     Host victim = holder != null ? holder : awaitVictim();
     callSites.clear();
@@ -101,7 +133,7 @@ final class ApplicationFaults {
     }
     // About half of the outages outlast the lease.
     Duration outage = Duration.ofMillis(random.nextLong(twoLeases.toMillis()));
-    if (random.nextInt(4) > 0 || others.isEmpty()) {
+    if (!oneIn(OVERLAP_ODDS) || others.isEmpty()) {
       faults.strike(victim, () -> pass(outage));
     } else {
       faults.strike(victim, () -> faults.strike(secondVictim(others), () -> pass(outage)));
@@ -116,19 +148,21 @@ final class ApplicationFaults {
 
   /** Waits until the holds of a paused process have passed to another, which is now using them. */
   private void awaitSuccessor(List<Host> others) {
-    // The others may learn of unrelated holds earlier, so half of the pauses outlast the lease.
-    cluster.advance(twoLeases.dividedBy(8).multipliedBy(random.nextBoolean() ? 2 : 5));
+    Duration quarterLease = twoLeases.dividedBy(8);
+    int quarters = random.nextBoolean() ? SHORT_PAUSE_QUARTER_LEASES : LONG_PAUSE_QUARTER_LEASES;
+    cluster.advance(quarterLease.multipliedBy(quarters));
     awaitHold(others, site -> true);
-    // The other process may act in the next millisecond, or only after seconds.
     pass(Duration.ofMillis(1L << random.nextInt(HOLD_MILLIS_BITS)));
   }
 
   /** Waits until a host learns of a hold, or until one of its next calls, which may rely on it. */
   private @Nullable Host awaitHolder(Host last) {
-    if (random.nextBoolean()) {
-      // A loop that polls its hold must not attract all faults.
+    boolean pausesAtOnce = random.nextBoolean();
+    if (pausesAtOnce) {
+      // Skipping half of the reports lets a later check of the same hold be chosen too.
       return awaitHold(
-          hosts, site -> random.nextBoolean() && (pausedSites.add(site) || random.nextInt(4) == 0));
+          hosts,
+          site -> random.nextBoolean() && (pausedSites.add(site) || oneIn(REPEATED_PAUSE_ODDS)));
     }
     Host host = Objects.requireNonNullElse(awaitHold(hosts, site -> true), last);
     await(false, List.of(host), afterSomeWaits(), twoLeases);
@@ -151,16 +185,20 @@ final class ApplicationFaults {
    */
   private Host awaitVictim() {
     Predicate<String> isNew =
-        site -> !site.isEmpty() && !callSites.contains(site) && random.nextInt(4) > 0;
+        site -> !site.isEmpty() && !callSites.contains(site) && !oneIn(SKIPPED_SITE_ODDS);
     Host host = await(false, hosts, isNew, Duration.ofMillis(random.nextInt(CALM_MILLIS_MAX)));
-    // A member without an application makes no calls, so some victims are chosen at random.
-    if (host == null && random.nextInt(3) > 0) {
+    if (host == null && !oneIn(RANDOM_VICTIM_ODDS)) {
       host = await(false, hosts, isNew.or(afterSomeWaits()), Duration.ofMillis(CALM_MILLIS_MAX));
     }
-    if (random.nextBoolean()) {
+    boolean strikesInFlight = random.nextBoolean();
+    if (strikesInFlight) {
       cluster.advance(Duration.ofNanos(1000L * random.nextInt(REQUEST_MICROS_MAX)));
     }
     return host != null ? host : any(hosts);
+  }
+
+  private boolean oneIn(int odds) {
+    return random.nextInt(odds) == 0;
   }
 
   private Host any(List<Host> candidates) {
@@ -169,11 +207,13 @@ final class ApplicationFaults {
 
   private void pass(Duration outage) {
     cluster.advance(outage);
-    if (random.nextBoolean()) {
+    // A listener that returns must cope both with a complete history and with a gap.
+    boolean compacts = random.nextBoolean();
+    if (compacts) {
       faults.log().accept("the cluster compacts its history");
       var compaction = new CompactionRequest(cluster.revision());
       var unused = ((RemoteBalsa) observer).backend().writeIdempotent(compaction);
-      cluster.advance(Duration.ofMillis(100));
+      cluster.advance(COMPACTION_TIME);
     }
   }
 }

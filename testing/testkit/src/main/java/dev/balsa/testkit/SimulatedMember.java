@@ -3,7 +3,7 @@ package dev.balsa.testkit;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.machine.CombinedMachine;
-import dev.balsa.internal.member.RunningMember;
+import dev.balsa.internal.running.RunningMember;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.kv.Store;
 import dev.balsa.log.directory.Identity;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Settings;
-import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.history.Change;
 import dev.balsa.node.NodeLimits;

@@ -9,7 +9,7 @@ import static dev.balsa.kv.codec.ControlCodec.writeList;
 import dev.balsa.core.ByteReader;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.log.Crc32c;
 import java.util.List;
 
 /** Encodes and decodes users, roles and tokens. */
@@ -91,6 +91,6 @@ public final class AuthSnapshot {
   }
 
   static long checksum(Bytes encoded) {
-    return Integer.toUnsignedLong(KeyValue.crc(encoded));
+    return Integer.toUnsignedLong(Crc32c.of(encoded));
   }
 }

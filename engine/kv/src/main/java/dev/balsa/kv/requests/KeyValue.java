@@ -2,8 +2,8 @@ package dev.balsa.kv.requests;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
+import dev.balsa.log.Crc32c;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +71,16 @@ public final class KeyValue {
       long version,
       long lease,
       int sub) {
-    this(key, value, value.length(), crc(value), createRevision, modRevision, version, lease, sub);
+    this(
+        key,
+        value,
+        value.length(),
+        Crc32c.of(value),
+        createRevision,
+        modRevision,
+        version,
+        lease,
+        sub);
   }
 
   private KeyValue(
@@ -143,13 +152,6 @@ public final class KeyValue {
   /** Returns the CRC32C of the value. */
   public int valueCrc() {
     return valueCrc;
-  }
-
-  /** Returns the CRC-32C of a value or of any other byte string. */
-  public static int crc(Bytes value) {
-    CRC32C crc = new CRC32C();
-    crc.update(value.sharedArray(), value.sharedOffset(), value.length());
-    return (int) crc.getValue();
   }
 
   private static byte[][] split(Bytes value) {

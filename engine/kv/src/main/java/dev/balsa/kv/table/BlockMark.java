@@ -1,7 +1,7 @@
 package dev.balsa.kv.table;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.log.Crc32c;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +53,7 @@ public record BlockMark(Bytes label, Pointer block) {
 
   /** Returns the mark to write before a block, with a label of at most 100 bytes. */
   public static Bytes encode(long fileId, Bytes label, Bytes block) {
-    return encode(fileId, label, block.length(), KeyValue.crc(block));
+    return encode(fileId, label, block.length(), Crc32c.of(block));
   }
 
   /** Visits the intact marks among the first bytes of a source, in order. */
@@ -94,7 +94,7 @@ public record BlockMark(Bytes label, Pointer block) {
   }
 
   private static int checksum(long fileId, Bytes body) {
-    return KeyValue.crc(body) ^ Long.hashCode(fileId);
+    return Crc32c.of(body) ^ Long.hashCode(fileId);
   }
 
   /** Returns the block, or null if it is damaged. */
@@ -103,6 +103,6 @@ public record BlockMark(Bytes label, Pointer block) {
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
     source.read(block.offset(), buffer);
     // The checksum alone would accept a block that has lost only trailing zeros.
-    return !buffer.hasRemaining() && KeyValue.crc(Bytes.wrap(bytes)) == block.crc() ? bytes : null;
+    return !buffer.hasRemaining() && Crc32c.of(Bytes.wrap(bytes)) == block.crc() ? bytes : null;
   }
 }

@@ -1,7 +1,7 @@
 package dev.balsa.kv.table;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.log.Crc32c;
 import dev.balsa.log.statefiles.CorruptFileException;
 import dev.balsa.log.statefiles.StateFiles;
 import java.nio.ByteBuffer;
@@ -206,7 +206,7 @@ public final class Table {
     byte[] bytes = cache.get(name.id(), pointer);
     if (bytes == null) {
       bytes = readFile(pointer.offset(), pointer.length());
-      if (KeyValue.crc(Bytes.wrap(bytes)) != pointer.crc()) {
+      if (Crc32c.of(Bytes.wrap(bytes)) != pointer.crc()) {
         throw corrupt("the checksum of the bytes at offset " + pointer.offset() + " is wrong");
       }
       if (fillCache) {

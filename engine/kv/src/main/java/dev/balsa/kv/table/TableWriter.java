@@ -3,7 +3,7 @@ package dev.balsa.kv.table;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
-import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.log.Crc32c;
 import dev.balsa.log.statefiles.NewFiles;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -178,7 +178,7 @@ public final class TableWriter {
 
   /** Writes a block or value, after a mark unless the label is null. */
   private Pointer write(Bytes bytes, @Nullable Bytes label) throws IOException {
-    int crc = KeyValue.crc(bytes);
+    int crc = Crc32c.of(bytes);
     if (label != null) {
       Bytes mark = BlockMark.encode(name.id(), label, bytes.length(), crc);
       out.write(mark.sharedArray(), mark.sharedOffset(), mark.length());

@@ -3,7 +3,7 @@ package dev.balsa.kv.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.log.Crc32c;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ class BlockMarkTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 9, 10})
   void blockOfZerosIsIntactOnlyIfAllOfItIsRead(int readableBytes) {
-    Pointer block = new Pointer(0, 10, KeyValue.crc(Bytes.wrap(new byte[10])));
+    Pointer block = new Pointer(0, 10, Crc32c.of(Bytes.wrap(new byte[10])));
 
     byte[] read =
         new BlockMark(Bytes.EMPTY, block)

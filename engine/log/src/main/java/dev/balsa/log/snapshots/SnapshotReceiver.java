@@ -109,6 +109,11 @@ public final class SnapshotReceiver implements Closeable {
     return new CorruptSnapshotException(SnapshotHeader.fileName(meta), 0, problem);
   }
 
+  /** Like {@link #commit(FileList)}, for a snapshot that has no state files. */
+  public void commit() throws IOException {
+    commit(/* list= */ null);
+  }
+
   /**
    * Verifies and syncs the file, and replaces older snapshots with it. If a newer snapshot exists,
    * this one is deleted instead.

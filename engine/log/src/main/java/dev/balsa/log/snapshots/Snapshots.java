@@ -108,7 +108,7 @@ public final class Snapshots {
 
   /** Starts writing a snapshot that has no state files and does not use the reserve. */
   public SnapshotWriter create(SnapshotMeta meta) throws IOException {
-    return create(meta, false, null);
+    return create(meta, /* mayUseReserve= */ false, /* list= */ null);
   }
 
   /**

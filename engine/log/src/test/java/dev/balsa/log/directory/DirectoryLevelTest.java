@@ -69,7 +69,7 @@ class DirectoryLevelTest {
       log.append(new HardState(1, 1), List.of(new Entry(1, 1, EntryKind.NO_OP, Bytes.EMPTY)));
       log.sync();
       SnapshotMeta meta = new SnapshotMeta(1, 1, MEMBERS.withLevel(TEST));
-      try (SnapshotWriter writer = log.snapshots().create(meta, false, null)) {
+      try (SnapshotWriter writer = log.snapshots().create(meta)) {
         writer.commit();
       }
     }

@@ -181,7 +181,7 @@ public class SnapshotsTest {
           SnapshotReceiver receiver = to.snapshots().receive(meta(5, 1), reader.sizeBytes())) {
         ByteBuffer piece = ByteBuffer.allocate(pieceBytes);
         while (receiver.position() < receiver.sizeBytes()) {
-          assertThatThrownBy(() -> receiver.commit(null)).isInstanceOf(IllegalStateException.class);
+          assertThatThrownBy(() -> receiver.commit()).isInstanceOf(IllegalStateException.class);
           int length = reader.read(receiver.position(), piece.clear());
           assertThat(length).isEqualTo(piece.position());
           assertThatThrownBy(() -> receiver.write(receiver.position() + 1, ByteBuffer.allocate(1)))
@@ -189,7 +189,7 @@ public class SnapshotsTest {
           receiver.write(receiver.position(), piece.flip());
         }
         assertThat(reader.read(reader.sizeBytes(), piece.clear())).isZero();
-        receiver.commit(null);
+        receiver.commit();
       }
       assertThat(to.snapshots().newest()).isEqualTo(meta(5, 1));
       assertThat(contentOf(to.snapshots())).isEqualTo(content);
@@ -341,7 +341,7 @@ public class SnapshotsTest {
   private static void receive(SegmentedLog log, SnapshotMeta meta, byte[] file) throws IOException {
     try (SnapshotReceiver receiver = log.snapshots().receive(meta, file.length)) {
       receiver.write(0, ByteBuffer.wrap(file));
-      receiver.commit(null);
+      receiver.commit();
     }
   }
 
@@ -367,7 +367,7 @@ public class SnapshotsTest {
       for (int at = 0; at < file.length; at += 100) {
         receiver.write(at, ByteBuffer.wrap(file, at, Math.min(100, file.length - at)));
       }
-      receiver.commit(null);
+      receiver.commit();
       assertThat(log.snapshots().newest()).isEqualTo(meta);
       assertThat(contentOf(log.snapshots())).isEqualTo(content(5, 1200));
     }

@@ -24,7 +24,7 @@ final class MembershipChangeCodec {
   private MembershipChangeCodec() {}
 
   static long measure(ForwardedChange m) {
-    return 8L + 1 + 8 + 4 + ByteBufUtil.utf8Bytes(m.change().address()) + 8 + 8 + 8 + 1;
+    return 8L + 1 + 8 + 4 + ByteBufUtil.utf8Bytes(m.change().address()) + 8 + 8 + 1 + 8 + 1;
   }
 
   static long measure(ForwardedChangeResponse m) {
@@ -38,6 +38,7 @@ final class MembershipChangeCodec {
     encode(m.change().address(), out);
     out.writeLong(m.change().replaced());
     out.writeLong(m.knownIndex());
+    out.writeBoolean(m.mayWait());
     out.writeLong(m.caughtUpIndex());
     out.writeByte(m.levelMax());
   }
@@ -64,6 +65,7 @@ final class MembershipChangeCodec {
             in.text("address", in.size("address")),
             in.count("replaced")),
         in.count("knownIndex"),
+        in.bool("mayWait"),
         in.count("caughtUpIndex"),
         in.octet("levelMax"));
   }

@@ -61,8 +61,11 @@ public final class Availability {
   private volatile @Nullable CompletableFuture<?> followedWrite;
   private volatile boolean isSlow;
 
-  /** Why the member was last slow, or null once it has returned. */
-  private volatile @Nullable String cause;
+  /** Whether the member has stayed slow for too long, and has not yet returned. */
+  private volatile boolean isUnavailable;
+
+  /** Why the member was last slow. Written before {@link #isUnavailable} is set. */
+  private volatile String cause = "";
 
   Availability(RaftNode node, Applier applier, NodeContext context) {
     this.node = node;
@@ -89,7 +92,7 @@ public final class Availability {
     }
     Symptoms own =
         new Symptoms(
-            isSlow || isWriteSlow || isCommitStalled || cause != null, status.lacksSpace());
+            isSlow || isWriteSlow || isCommitStalled || isUnavailable, status.lacksSpace());
     if (own.slow() || own.lacksSpace()) {
       status.configuration().configuration().members().stream()
           .filter(member -> member != node.settings().member())
@@ -132,13 +135,14 @@ public final class Availability {
     if (goodChecks >= CURED_CHECKS) {
       returnChecks = RETURN_CHECKS_MIN / 2;
     }
-    if (cause == null && slowChecks >= SLOW_CHECKS_MAX) {
+    if (!isUnavailable && slowChecks >= SLOW_CHECKS_MAX) {
       returnChecks = Math.min(2 * returnChecks, RETURN_CHECKS_MAX);
       cause = diagnose();
-    } else if (cause != null && isSlow) {
+      isUnavailable = true;
+    } else if (isUnavailable && isSlow) {
       cause = diagnose();
     } else if (isMajoritySlow || goodChecks >= returnChecks) {
-      cause = null;
+      isUnavailable = false;
     }
   }
 
@@ -196,17 +200,18 @@ public final class Availability {
 
   /** Returns whether this member is unavailable and has not begun to recover. */
   public boolean isFailing() {
-    return lacksSpaceAlone() || (cause != null && isSlow);
+    return lacksSpaceAlone() || (isUnavailable && isSlow);
   }
 
   /** Returns why clients should use another member, as a clause, or null if they need not. */
   public @Nullable String problem() {
-    String last = cause;
     if (lacksSpaceAlone()) {
       return "its disk is full; free disk space";
     } else if (!hasStarted()) {
       return "it has not caught up with a leader since it started";
+    } else if (!isUnavailable) {
+      return null;
     }
-    return last == null || isSlow ? last : "it has only just recovered from this problem: " + last;
+    return isSlow ? cause : "it has only just recovered from this problem: " + cause;
   }
 }

@@ -91,7 +91,7 @@ final class ChangeAdmission {
           NotDone.Reason.LOST, "this member has not yet received the latest membership change");
     }
     ChangeRequest change = request.change();
-    boolean mayWait = request.caughtUpIndex() == 0;
+    boolean mayWait = request.mayWait();
     NotDone obstacle =
         new ChangeRules(status.members().configuration(), transport).obstacle(change, mayWait);
     boolean needsProgress = obstacle == null && !mayWait && change.kind() == Kind.PROMOTE;

@@ -224,7 +224,8 @@ final class ChangeForwarder {
             open.lastId,
             change,
             open.knownIndex,
-            open.request.options().waitsForNewVoters() ? 0 : open.firstCommitIndex,
+            open.request.options().waitsForNewVoters(),
+            open.firstCommitIndex,
             /* levelMax= */ 0));
   }
 

@@ -185,8 +185,9 @@ final class OpenUpgrades {
           new ForwardedChange(
               open.id,
               new ChangeRequest(ChangeRequest.Kind.UPGRADE, self, ""),
-              0,
-              0,
+              /* knownIndex= */ 0,
+              /* mayWait= */ true,
+              /* caughtUpIndex= */ 0,
               open.request.levelMax()));
     }
   }

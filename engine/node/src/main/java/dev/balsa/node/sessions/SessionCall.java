@@ -126,7 +126,7 @@ final class SessionCall extends CompletableFuture<Bytes> {
   /** Returns whether the last rejection rules out a retry. */
   boolean isUnretryable() {
     return switch (rejected.reason()) {
-      case TOO_LARGE, REJECTED, OLDER_MEMBER, STOPPED, NOT_LEADER -> true;
+      case TOO_LARGE, REJECTED, OLDER_MEMBER, STOPPED, NOT_LEADER, MEMBER_DISK_FULL -> true;
       // The disk may stay full for a long time, so fail immediately if the outcome is known.
       case NO_SPACE -> !ambiguous;
       case NO_LEADER, LOST, OVERLOADED, SESSION_EXPIRED -> false;

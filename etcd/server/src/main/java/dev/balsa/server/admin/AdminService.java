@@ -19,7 +19,7 @@ import dev.balsa.etcd.admin.TransferLeadershipRequest;
 import dev.balsa.etcd.admin.TransferLeadershipResponse;
 import dev.balsa.etcd.admin.UpgradeRequest;
 import dev.balsa.etcd.admin.UpgradeResponse;
-import dev.balsa.internal.member.MemberHealth;
+import dev.balsa.internal.monitoring.MemberHealth;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.ChangeRequest.Kind;
@@ -107,7 +107,7 @@ public final class AdminService {
     Diagnosis.lines(status, member.links().get())
         .forEach(line -> explanation.addLines(names.in(line)));
     explanation.addAllLines(otherFailedChecks(status));
-    if (!member.ids().aliases().isEmpty()) {
+    if (member.ids().translates()) {
       explanation.addLines(names.in("This is member " + MemberId.text(status.member()) + "."));
     }
     call.respond(explanation.build());

@@ -83,7 +83,7 @@ public final class MemberNames implements NodeObserver {
 
   /** Returns the text with its members named. A cluster without etcd's IDs keeps its numbers. */
   public String in(String text) {
-    if (ids.aliases().isEmpty()) {
+    if (!ids.translates()) {
       return text;
     }
     remember();

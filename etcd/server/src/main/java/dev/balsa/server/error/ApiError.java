@@ -85,7 +85,7 @@ public record ApiError(
       case NO_SPACE -> of(RESOURCE_EXHAUSTED, "balsa: " + notDone.getMessage());
       case TOO_LARGE -> of(KvError.TOO_LARGE);
       case SESSION_EXPIRED -> of(UNAVAILABLE, "etcdserver: session expired");
-      case NOT_LEADER -> of(UNAVAILABLE, "balsa: " + notDone.getMessage());
+      case NOT_LEADER, MEMBER_DISK_FULL -> of(UNAVAILABLE, "balsa: " + notDone.getMessage());
       case REJECTED, OLDER_MEMBER -> of(FAILED_PRECONDITION, "balsa: " + notDone.getMessage());
       case STOPPED -> STOPPED;
     };

@@ -10,7 +10,7 @@ import dev.balsa.etcd.session.OpenSessionRequest;
 import dev.balsa.etcd.session.OpenSessionResponse;
 import dev.balsa.etcd.session.SessionResponse;
 import dev.balsa.internal.machine.MachineCommand;
-import dev.balsa.internal.member.RemoteSessions;
+import dev.balsa.internal.running.RemoteSessions;
 import dev.balsa.kv.Access;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.requests.Request;

@@ -4,7 +4,7 @@ import static dev.balsa.server.metrics.PrometheusText.bool;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.FollowerStatus;
-import dev.balsa.internal.member.MemberGauge;
+import dev.balsa.internal.monitoring.MemberGauge;
 import dev.balsa.kv.StoreView;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.tls.Certificates;

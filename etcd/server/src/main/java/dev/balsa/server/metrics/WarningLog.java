@@ -1,7 +1,7 @@
 package dev.balsa.server.metrics;
 
 import com.google.protobuf.Message;
-import dev.balsa.internal.member.MemberHealth;
+import dev.balsa.internal.monitoring.MemberHealth;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.LogRateLimiter;

@@ -61,6 +61,11 @@ public final class EtcdIds {
     return aliases;
   }
 
+  /** Returns whether clients see other IDs than the engine's, as in a cluster of servers. */
+  public boolean translates() {
+    return !aliases.isEmpty();
+  }
+
   /**
    * Returns the cluster ID that clients see, or 0 if the member has none yet. That of a restored
    * cluster is random, so that clients can detect the restore.
@@ -71,7 +76,7 @@ public final class EtcdIds {
 
   /** Returns the ID under which clients see a member, or 0 for {@link HardState#NONE}. */
   public long toEtcd(long member) {
-    if (aliases.isEmpty() || member == HardState.NONE) {
+    if (!translates() || member == HardState.NONE) {
       return member;
     }
     return member > 0 && member <= aliases.size()
@@ -81,7 +86,7 @@ public final class EtcdIds {
 
   /** Reverses {@link #toEtcd}. If the ID is not a member's, neither is the result. */
   public long fromEtcd(long id) {
-    if (aliases.isEmpty()) {
+    if (!translates()) {
       return id;
     }
     long member = aliases.contains(id) ? aliases.indexOf(id) + 1L : (id ^ etcdClusterId) * INVERSE;

@@ -221,9 +221,9 @@ public final class StoreAccess {
       RaftNode node = member.node();
       if (is(failure, NotDone.Reason.NO_SPACE) && node.availability().lacksSpaceAlone()) {
         return CompletableFuture.failedFuture(
-            // Clients get UNAVAILABLE for this reason, and try another member.
             new NotDone(
-                NotDone.Reason.NOT_LEADER, "the disk of this member is full; use another member"));
+                NotDone.Reason.MEMBER_DISK_FULL,
+                "the disk of this member is full; use another member"));
       }
       Duration remaining = Duration.ofNanos(deadlineNanos - node.clock().nanos());
       return is(failure, NotDone.Reason.LOST) && wanted.getAsBoolean() && remaining.isPositive()

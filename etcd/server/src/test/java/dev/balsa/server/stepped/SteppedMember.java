@@ -3,7 +3,7 @@ package dev.balsa.server.stepped;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.RoleName;
-import dev.balsa.internal.member.StoreMemory;
+import dev.balsa.internal.settings.StoreMemory;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;

@@ -104,7 +104,7 @@ public final class Failures {
       case OVERLOADED -> Reason.OVERLOADED;
       case NO_SPACE -> Reason.NO_SPACE;
       case TOO_LARGE -> Reason.TOO_LARGE;
-      case NOT_LEADER, REJECTED -> Reason.FAILED_PRECONDITION;
+      case NOT_LEADER, MEMBER_DISK_FULL, REJECTED -> Reason.FAILED_PRECONDITION;
       case OLDER_MEMBER -> Reason.UNSUPPORTED;
       case STOPPED -> Reason.CLOSED;
     };

@@ -8,11 +8,22 @@ import dev.balsa.MemberStatus;
 import dev.balsa.core.Configuration;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.internal.BalsaInstance;
+import dev.balsa.internal.duties.DutyProposer;
+import dev.balsa.internal.duties.EarlierLeases;
+import dev.balsa.internal.local.LocalBackend;
+import dev.balsa.internal.local.LocalMachineRecipe;
 import dev.balsa.internal.machine.MachineCommand;
 import dev.balsa.internal.machine.MachineType;
 import dev.balsa.internal.machine.MachineTypes;
+import dev.balsa.internal.monitoring.MemberGauge;
+import dev.balsa.internal.monitoring.MemberHealth;
 import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.RequestObservers;
+import dev.balsa.internal.running.Leadership;
+import dev.balsa.internal.running.MembershipChanges;
+import dev.balsa.internal.running.RunningMember;
+import dev.balsa.internal.schema.SchemaAnnouncer;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.LeaderCallbacks;
 import dev.balsa.internal.threads.RealThreads;
@@ -191,7 +202,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
         CompletableFuture.allOf(
             fenced.whenCompleteAsync(
                 (nothing, rejected) -> {
-                  member.threads().start("balsa-retirement", this::close);
+                  member.threads().start("balsa-close", this::close);
                   terminated.completeExceptionally(rejected);
                 },
                 ownThread),
@@ -339,7 +350,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   }
 
   /** Returns whether the data directory had no log entries and no known peers at startup. */
-  boolean startedBlank() {
+  public boolean startedBlank() {
     return member instanceof MemberAssembly assembly && assembly.startedBlank();
   }
 

@@ -5,6 +5,10 @@ import dev.balsa.core.Configuration;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.BalsaStartException.Kind;
 import dev.balsa.internal.machine.CombinedMachine;
+import dev.balsa.internal.monitoring.ConfigurationLog;
+import dev.balsa.internal.monitoring.ConnectionLog;
+import dev.balsa.internal.monitoring.MemberLog;
+import dev.balsa.internal.running.RunningMember;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.kv.CommandObserver;
@@ -80,15 +84,15 @@ public record MemberAssembly(
       observers.add(new ConfigurationLog(opened.initial(cluster), log.recovered()));
       cluster.observers().forEach(observing -> observers.add(observing.of(log)));
       boolean startsOver = opened.isBlank() && (cluster.part().rejoins() || cluster.part().joins());
-      PeerStore keeper = new PeerStore(directory, startsOver);
-      rollback.add(keeper);
+      PeerStore peerStore = new PeerStore(directory, startsOver);
+      rollback.add(peerStore);
       ReplacementHandler replacementHandler =
           new ReplacementHandler(cluster.memberSettings().consensus());
       TcpTransport transport =
           TcpTransport.of(
               netSettings(cluster, directory.identity(), bind).withKnown(directory.knownPeers()),
               new ConnectionLog(
-                  logged, startsOver, keeper, replacementHandler, cluster.network().listener()));
+                  logged, startsOver, peerStore, replacementHandler, cluster.network().listener()));
       rollback.add(transport);
       opened.configurations(cluster).forEach(transport::members);
       if (cluster.part().rejoins() && (opened.isBlank() || directory.identity().formedId() == 0)) {
@@ -125,7 +129,7 @@ public record MemberAssembly(
           machines,
           sessions,
           node,
-          keeper,
+          peerStore,
           RealThreads.forCaller(),
           opened.isBlank());
     } catch (UncheckedIOException e) {
@@ -146,7 +150,7 @@ public record MemberAssembly(
 
   /** An embedded member logs its number. A server logs its ID, from which its etcd ID derives. */
   private static long loggedId(MemberConfig cluster, long id) {
-    return cluster.part().aliases().isEmpty() ? MemberId.number(id) : id;
+    return cluster.part().hasEtcdIds() ? id : MemberId.number(id);
   }
 
   private static void checkAddress(MemberConfig cluster, long member, InetSocketAddress bind) {

@@ -6,6 +6,7 @@ import dev.balsa.core.Configuration;
 import dev.balsa.internal.machine.MachineType;
 import dev.balsa.internal.machine.MachineTypes;
 import dev.balsa.internal.requests.KeyLayout;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.log.Sha256;
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.segments.SegmentedLog;
@@ -69,6 +70,11 @@ public record MemberConfig(
       implements MemberConfigPartBuilder.With {
     /** An initial member without custom state machines. */
     static final Part DEFAULT = new Part(false, false, List.of(), Build.current(), List.of(), null);
+
+    /** Returns whether etcd's clients know the members by other IDs, as in a cluster of servers. */
+    boolean hasEtcdIds() {
+      return !aliases.isEmpty();
+    }
   }
 
   /** Creates an observer for a member that is about to start. */

@@ -1,4 +1,4 @@
-/** The components of an embedded member, and their startup and shutdown. */
+/** Starts and stops a member, embedded or in a server: opens its data and joins its components. */
 @NullMarked
 package dev.balsa.internal.member;
 

@@ -12,7 +12,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.internal.member.MemberAssembly;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.DirectorySummary;

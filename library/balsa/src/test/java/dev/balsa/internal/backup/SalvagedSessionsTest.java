@@ -8,7 +8,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.internal.machine.MachineCommand;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.internal.member.StoreMemory;
+import dev.balsa.internal.settings.StoreMemory;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.StoreView;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.Clusters;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.RequestFailedException;
+import dev.balsa.internal.settings.MemberSettings;
+import dev.balsa.internal.settings.StoreMemory;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;

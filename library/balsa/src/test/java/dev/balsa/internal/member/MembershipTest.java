@@ -9,6 +9,7 @@ import dev.balsa.MemberBuilder;
 import dev.balsa.MemberStatus.Role;
 import dev.balsa.StableLeader;
 import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.builder.EmbeddedMemberBuilder;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;

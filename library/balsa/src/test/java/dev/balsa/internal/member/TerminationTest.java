@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Clusters;
 import dev.balsa.exception.BalsaStartException;
+import dev.balsa.internal.running.RunningMember;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.testing.Await;

@@ -51,7 +51,9 @@ class OutageLogTest {
         public void publish(LogRecord line) {
           // A member in this JVM reports its own outage.
           if (line.getLevel().intValue() >= Level.WARNING.intValue()
-              && !line.getLoggerName().matches("dev.balsa.(server|node|internal.member).*")) {
+              && !line.getLoggerName()
+                  .matches(
+                      "dev.balsa.(server|node|internal.(member|builder|monitoring|duties)).*")) {
             logged.add(line.getMessage());
           }
         }

@@ -78,7 +78,7 @@ final class TransferTarget implements FuzzTarget {
       for (int at = 0; at < sent.length; at += messageBytes) {
         receiver.write(at, ByteBuffer.wrap(sent, at, Math.min(messageBytes, sent.length - at)));
       }
-      receiver.commit(null);
+      receiver.commit();
     } catch (CorruptSnapshotException declared) {
       that(disk.list().equals(receiverDisk.list()), "a rejected snapshot left a file");
       return false;

@@ -270,7 +270,13 @@ public final class SimPaths {
       case NO_LEADER -> Optional.of(PROPOSAL_WITHOUT_LEADER);
       case OVERLOADED -> Optional.of(PROPOSAL_OVERLOADED);
       case NO_SPACE -> Optional.of(PROPOSAL_WITHOUT_SPACE);
-      case NOT_LEADER, TOO_LARGE, SESSION_EXPIRED, REJECTED, OLDER_MEMBER, STOPPED ->
+      case NOT_LEADER,
+          MEMBER_DISK_FULL,
+          TOO_LARGE,
+          SESSION_EXPIRED,
+          REJECTED,
+          OLDER_MEMBER,
+          STOPPED ->
           Optional.empty();
     };
   }

@@ -157,7 +157,7 @@ class RecipeMutantsTest {
               "no entry expires early"),
           new Bug(
               "the change at the registration is skipped",
-              LIBRARY + "internal/member/LocalWatch",
+              LIBRARY + "internal/local/LocalWatch",
               "afterRevision + 1",
               "afterRevision + 2",
               "DataSeedsTest.listeners",
