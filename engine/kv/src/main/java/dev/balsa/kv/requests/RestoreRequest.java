@@ -13,7 +13,7 @@ import java.util.OptionalLong;
  * @param revisionBump the least amount to add to the revision, at most {@value #REVISION_BUMP_MAX}.
  *     The revision is raised like the auth revision if that adds more, or if the amount is empty. 0
  *     keeps the revision and the history
- * @param isExact whether to add no more than the amount, which must then be present
+ * @param isExact whether to add no more than the amount; always false if that is empty
  */
 public record RestoreRequest(OptionalLong revisionBump, boolean isExact) implements ControlRequest {
   /** The largest explicit bump, which is a tenth of the numbers with up to 14 digits. */
@@ -34,6 +34,7 @@ public record RestoreRequest(OptionalLong revisionBump, boolean isExact) impleme
    */
   public RestoreRequest {
     Check.range("revisionBump", revisionBump.orElse(0), 0, REVISION_BUMP_MAX);
+    isExact = isExact && revisionBump.isPresent();
   }
 
   /** Creates a request that derives the revision from the clock. */
