@@ -1,4 +1,4 @@
-/** The requests that a member proposes by itself, such as the expiration of a lease. */
+/** The requests that a member proposes without a client, such as the expiration of a lease. */
 @NullMarked
 package dev.balsa.internal.duties;
 

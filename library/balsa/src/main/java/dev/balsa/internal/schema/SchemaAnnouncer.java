@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
  * Publishes a member's command schemas for the {@link CommandGate} of the other members, and again
  * if a delayed announcement from its previous run replaces them.
  *
- * <p>A member announces each schema twice. The provisional announcement comes at once, to hold back
+ * <p>A member announces each schema twice. The provisional announcement is sent first, to hold back
  * commands while the member catches up. The confirmed one, which outlasts the process, follows only
  * when the member has applied every command that the provisional one came too late to hold back.
  */

@@ -21,7 +21,7 @@ public final class LeaderCallbacks {
    * Other threads only update the term and signal the change. A serial task invokes the callbacks
    * in order: onLeader, then onFollower for each term that the application has seen in any way, and
    * never onLeader for a term that is already over. A slow callback delays later callbacks, but
-   * never the node. The next leader waits for the task, so it runs on a thread of its own, which
+   * never the node. The next leader waits for the task, so it runs on a dedicated thread, which
    * the application cannot starve.
    */
 

@@ -15,7 +15,7 @@ public final class Termination extends CompletableFuture<@Nullable Void> {
   private final ApplicationThreads threads;
   private final Executor executor;
 
-  /** Created on demand, so that an end that nobody asks about needs no thread. Guarded by this. */
+  /** Created on demand, so that an unobserved termination needs no thread. Guarded by this. */
   private @Nullable ApplicationFuture<@Nullable Void> shared;
 
   /**

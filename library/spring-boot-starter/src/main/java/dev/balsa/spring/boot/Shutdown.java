@@ -26,7 +26,7 @@ final class Shutdown implements BeanFactoryPostProcessor, DisposableBean {
   /** After a signal, the JDK closes java.util.logging, and with it System.Logger, too early. */
   static final Log LOG = LogFactory.getLog(Shutdown.class);
 
-  /** Passes on the library's warnings once the JDK has removed the handlers of its own logging. */
+  /** Forwards the library's warnings after the JDK has removed its logging handlers. */
   private static final class LateWarnings extends Handler {
     private final Log log;
 
