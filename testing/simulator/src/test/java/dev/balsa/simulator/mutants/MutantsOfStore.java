@@ -45,8 +45,14 @@ final class MutantsOfStore {
               "KV6",
               "progress notification sent before the events (etcd 15220)",
               KV + "watch/WatchHub.java",
-              "watcher.state == State.SYNCED && watcher.stream",
-              "watcher.state != State.AHEAD && watcher.stream"),
+              """
+              State.SYNCED && watcher.stream.isIdle()) {
+                    watcher.stream.sendProgress(watcher, receivedRevision(watcher));\
+              """,
+              """
+              State.UNSYNCED && watcher.stream.isIdle()) {
+                    watcher.stream.sendProgress(watcher, dispatched);\
+              """),
           usual(
               "KV7",
               "progress notification below the start revision (etcd 20221)",
