@@ -328,7 +328,7 @@ public final class WatchHub {
     List<Change> loaded =
         stream.isIdle() ? reader.loadCached(history, changes, watcher.filter.values()) : null;
     if (loaded != null) {
-      var events = new WatchResponse.Events(watcher.id, dispatched, loaded, watcher.request, false);
+      var events = watcher.events(dispatched, loaded, /* partial= */ false);
       if (stream.reserve(watcher, events)) {
         restartInterval(watcher);
         stream.send(watcher, events);
@@ -453,9 +453,7 @@ public final class WatchHub {
 
   private void deliver(Watcher watcher, HistoryBatch batch) {
     WatchStream stream = watcher.stream;
-    var events =
-        new WatchResponse.Events(
-            watcher.id, batch.lastRevision(), batch.changes(), watcher.request, batch.isPartial());
+    var events = watcher.events(batch.lastRevision(), batch.changes(), batch.isPartial());
     boolean sends = !batch.changes().isEmpty() || (stream.isWithinRevision() && !batch.isPartial());
     if (sends && !stream.reserve(watcher, events)) {
       return;

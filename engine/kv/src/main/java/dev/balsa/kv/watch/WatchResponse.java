@@ -42,9 +42,15 @@ public sealed interface WatchResponse {
    * @param request the request that created the watcher
    * @param partial whether the revision continues in the stream's next events, unless the watcher
    *     ends first; see {@link WatchSink#acceptsParts}
+   * @param replayed whether the first change is older than the watcher
    */
   record Events(
-      long watchId, long revision, List<Change> changes, WatchRequest request, boolean partial)
+      long watchId,
+      long revision,
+      List<Change> changes,
+      WatchRequest request,
+      boolean partial,
+      boolean replayed)
       implements WatchResponse {
     /**
      * Returns etcd's {@code prev_kv} for one of the changes, or null if it was not requested, the

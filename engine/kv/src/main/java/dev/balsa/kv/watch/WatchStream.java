@@ -72,7 +72,7 @@ public final class WatchStream {
     }
     long id = request.watchId() == 0 ? freeId() : request.watchId();
     long first = request.startRevision() == 0 ? revision + 1 : request.startRevision();
-    Watcher watcher = new Watcher(this, id, request, hub.view().compactRevision());
+    Watcher watcher = new Watcher(this, id, request, hub.view());
     watcher.sentRevision = first - 1;
     watchers.put(id, watcher);
     sizeBytes += request.sizeBytes();
@@ -190,7 +190,7 @@ public final class WatchStream {
     collected.addAll(events.changes());
     if (!events.partial()) {
       List<Change> whole = Collections.unmodifiableList(collected);
-      sink.send(new Events(watcher.id, events.revision(), whole, watcher.request, false));
+      sink.send(watcher.events(events.revision(), whole, /* partial= */ false));
     }
   }
 

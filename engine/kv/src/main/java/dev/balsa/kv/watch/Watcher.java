@@ -1,5 +1,6 @@
 package dev.balsa.kv.watch;
 
+import dev.balsa.kv.StoreView;
 import dev.balsa.kv.history.Change;
 import dev.balsa.kv.watch.HistoryBatch.Values;
 import dev.balsa.kv.watch.WatchRequest.Option;
@@ -25,6 +26,9 @@ final class Watcher {
   final WatchRequest request;
   final HistoryBatch.Filter filter;
 
+  /** The store's revision when the watcher was created. */
+  private final long createRevision;
+
   /** The store's compaction revision when the watcher was created. */
   final long compactRevision;
 
@@ -49,11 +53,12 @@ final class Watcher {
 
   @Nullable Watcher after;
 
-  Watcher(WatchStream stream, long id, WatchRequest request, long compactRevision) {
+  Watcher(WatchStream stream, long id, WatchRequest request, StoreView view) {
     this.stream = stream;
     this.id = id;
     this.request = request;
-    this.compactRevision = compactRevision;
+    createRevision = view.revision();
+    compactRevision = view.compactRevision();
     filter =
         new HistoryBatch.Filter(
             request.keys(),
@@ -70,5 +75,10 @@ final class Watcher {
     return filter.puts() && filter.deletions()
         ? changes
         : changes.stream().filter(filter::acceptsType).toList();
+  }
+
+  WatchResponse.Events events(long revision, List<Change> changes, boolean partial) {
+    boolean replayed = !changes.isEmpty() && changes.getFirst().revision() <= createRevision;
+    return new WatchResponse.Events(id, revision, changes, request, partial, replayed);
   }
 }

@@ -51,10 +51,14 @@ final class EventEncoder {
   }
 
   /**
-   * Returns one message for each revision. etcd does that for a watcher that keeps up, so programs
-   * read only the first event of a message.
+   * Returns one message for each new revision, or one for a whole batch of past revisions. etcd
+   * does both, so some programs read only the first event of a message, and some only the first
+   * message of a watcher.
    */
   List<ByteString> messages(Events events) {
+    if (events.replayed() && !events.partial()) {
+      return List.of(start(events).concat(tail()));
+    }
     ByteString fields = fields(events.watchId(), events.partial());
     return encode(events).revisions.stream()
         .map(each -> each.header.concat(fields).concat(each.events).concat(tail()))
@@ -164,7 +168,14 @@ final class EventEncoder {
       long revision = changes.get(from).revision();
       if (to == changes.size() || changes.get(to).revision() != revision) {
         List<Change> ofRevision = changes.subList(from, to);
-        parts.add(new Events(events.watchId(), revision, ofRevision, events.request(), false));
+        parts.add(
+            new Events(
+                events.watchId(),
+                revision,
+                ofRevision,
+                events.request(),
+                false,
+                events.replayed()));
         from = to;
       }
     }

@@ -76,8 +76,9 @@ final class WatchPair {
   }
 
   /**
-   * Compares whole messages of a watcher that keeps up with bursts of concurrent writes. The writes
-   * of a burst are equal, so their order does not matter.
+   * Compares whole messages of a watcher that keeps up with bursts of concurrent writes, and of one
+   * that starts before a burst that has ended. The writes of a burst are equal, so their order does
+   * not matter.
    */
   static void compareMessages(Comparison servers, RandomRequests random) {
     var clients = servers.clients(Comparison.ANONYMOUS);
@@ -85,6 +86,7 @@ final class WatchPair {
     try (var etcd = clients.etcd().open(METHOD, TextClient.request(METHOD, create));
         var balsa = clients.balsa().open(METHOD, TextClient.request(METHOD, create))) {
       int messages = 1;
+      long revision = 1;
       for (int burst = 0; burst < 20; burst++) {
         String txn =
             "success{request_put{key:'a'}}" + random.maybe(50, "success{request_put{key:'b'}}");
@@ -99,6 +101,22 @@ final class WatchPair {
           servers.compare(
               Comparison.ANONYMOUS, METHOD, create, TextClient.next(etcd), TextClient.next(balsa));
         }
+        if (burst % 5 == 0) {
+          compareReplay(servers, revision + 1);
+        }
+        revision += writes;
+      }
+    }
+  }
+
+  private static void compareReplay(Comparison servers, long start) {
+    var clients = servers.clients(Comparison.ANONYMOUS);
+    String create = "create_request{key:'a' range_end:'c' start_revision:" + start + "}";
+    try (var etcd = clients.etcd().open(METHOD, TextClient.request(METHOD, create));
+        var balsa = clients.balsa().open(METHOD, TextClient.request(METHOD, create))) {
+      for (int message = 0; message < 2; message++) { // the confirmation, and then all events
+        servers.compare(
+            Comparison.ANONYMOUS, METHOD, create, TextClient.next(etcd), TextClient.next(balsa));
       }
     }
   }

@@ -9,6 +9,8 @@ import dev.balsa.server.TestSettings;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -69,14 +71,20 @@ class WebSocketTest {
   }
 
   @Test
-  void sendsEachRevisionOfABatchAsOneMessage() {
-    for (int put = 0; put < 3; put++) {
-      served.post("/v3/kv/put", "{\"key\":\"YQ==\"}");
-    }
+  void sendsThePastAsOneMessageAndThenOneForEachRevision() {
+    Runnable put = () -> served.post("/v3/kv/put", "{\"key\":\"eg==\"}");
+    put.run();
+    put.run();
     try (RawHttp socket = open(served)) {
-      send(socket, FINAL | TEXT, "{\"create_request\":{\"key\":\"YQ==\",\"start_revision\":1}}");
+      send(socket, FINAL | TEXT, "{\"create_request\":{\"key\":\"eg==\",\"start_revision\":1}}");
       receive(socket);
-      for (int version = 1; version <= 3; version++) {
+      assertThat(receive(socket).text()).contains("\"version\":\"1\"", "\"version\":\"2\"");
+
+      int burst = 50;
+      try (ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
+        IntStream.range(0, burst).forEach(writer -> writers.execute(put));
+      }
+      for (int version = 3; version < 3 + burst; version++) {
         assertThat(receive(socket).text())
             .containsOnlyOnce("mod_revision")
             .contains("\"version\":\"" + version + "\"");
