@@ -108,7 +108,7 @@ run() {
   check 'no request fails meanwhile' serves_for_ten_seconds
   check 'the follower resumes when it has space' free_disk member $full
   api $configmaps -X DELETE -G -d fieldSelector=metadata.name!=counter >/dev/null
-  kill -KILL "$apiserver"
+  kill -KILL "$apiserver" && within 30 not kill -0 "$apiserver" || return # it holds its port until it has exited
   check 'restart, without the watch cache' start_apiserver --watch-cache=false --etcd-compaction-interval 15s
   check 'the objects are still there' prints '^40$' value counter
   api $configmaps/counter -X DELETE >/dev/null
