@@ -44,8 +44,11 @@ outcome() {
     END { print (top == "" ? "failed" : skipped && !passed ? "skipped" : top) }' "$1"
 }
 
-# These tests must run etcdctl hundreds of times within 30 or 40 seconds, which keeps two cores busy even with etcd.
-is_cpu_bound() { [[ $1 == TestCtlV3AuthCertCNWithWithConcurrentOperation || $1 == TestEtcdHealthyWithTinySnapshotCatchupEntries ]]; }
+# The first two tests must run etcdctl hundreds of times within 30 or 40 seconds, which keeps two cores busy even with etcd.
+# In the third, a member must restart three times before etcdctl's third attempt to connect, which comes after about 2.6 seconds.
+is_cpu_bound() {
+  [[ $1 =~ ^Test(CtlV3AuthCertCNWithWithConcurrentOperation|EtcdHealthyWithTinySnapshotCatchupEntries|CtlV3ConsistentMemberList)$ ]]
+}
 
 # run_etcd_test TEST: the tests use fixed ports and may leave members behind, so each has its own namespaces.
 run_etcd_test() {
