@@ -85,7 +85,8 @@ final class WatchPair {
     String create = "create_request{key:'a' range_end:'c' prev_kv:true}";
     try (var etcd = clients.etcd().open(METHOD, TextClient.request(METHOD, create));
         var balsa = clients.balsa().open(METHOD, TextClient.request(METHOD, create))) {
-      int messages = 1;
+      // Opening a stream does not wait for the confirmation, which a write must not overtake.
+      compareNext(servers, create, etcd, balsa, 1);
       long revision = 1;
       for (int burst = 0; burst < 20; burst++) {
         String txn =
@@ -97,10 +98,7 @@ final class WatchPair {
             writers.execute(() -> clients.balsa().call("KV/Txn", txn));
           }
         }
-        for (messages += writes; messages > 0; messages--) {
-          servers.compare(
-              Comparison.ANONYMOUS, METHOD, create, TextClient.next(etcd), TextClient.next(balsa));
-        }
+        compareNext(servers, create, etcd, balsa, writes);
         if (burst % 5 == 0) {
           compareReplay(servers, revision + 1);
         }
@@ -114,10 +112,19 @@ final class WatchPair {
     String create = "create_request{key:'a' range_end:'c' start_revision:" + start + "}";
     try (var etcd = clients.etcd().open(METHOD, TextClient.request(METHOD, create));
         var balsa = clients.balsa().open(METHOD, TextClient.request(METHOD, create))) {
-      for (int message = 0; message < 2; message++) { // the confirmation, and then all events
-        servers.compare(
-            Comparison.ANONYMOUS, METHOD, create, TextClient.next(etcd), TextClient.next(balsa));
-      }
+      compareNext(servers, create, etcd, balsa, 2); // the confirmation, and then all events
+    }
+  }
+
+  private static void compareNext(
+      Comparison servers,
+      String request,
+      BlockingStream<Message, Message> etcd,
+      BlockingStream<Message, Message> balsa,
+      int messages) {
+    for (int i = 0; i < messages; i++) {
+      servers.compare(
+          Comparison.ANONYMOUS, METHOD, request, TextClient.next(etcd), TextClient.next(balsa));
     }
   }
 
