@@ -53,6 +53,9 @@ class DataSeedsTest {
   /** The number of keys that a client loads with one request. */
   private static final int PAGE_KEYS = 1000;
 
+  /** Stands for a key before its first write, which a read within its bound may not see yet. */
+  private static final long ABSENT = -1;
+
   /** Checks that calls receive consecutive sequence numbers, starting at 1. */
   private static final class Sequence {
     private final TreeSet<Long> completed = new TreeSet<>(Set.of(0L));
@@ -308,8 +311,10 @@ class DataSeedsTest {
       Map<Balsa, NearCache<String, Long>> caches = new HashMap<>();
       Map<Balsa, Duration> bounds = new HashMap<>();
       Map<Balsa, Long> seen = new HashMap<>();
-      TreeMap<Duration, Long> completed = new TreeMap<>(Map.of(ofMinutes(-1), 0L));
+      TreeMap<Duration, Long> completed = new TreeMap<>(Map.of(ofMinutes(-1), ABSENT));
       run.cluster.member(1).map("m", Long.class).put("x", 0L);
+      seen.put(run.cluster.member(1), 0L);
+      completed.put(run.cluster.elapsed(), 0L);
       run.play(program -> {
         Duration bound =
             bounds.computeIfAbsent(program.balsa, balsa -> SeededClusters.duration(run.random));
@@ -320,10 +325,10 @@ class DataSeedsTest {
           seen.merge(program.balsa, written, Math::max);
           completed.put(run.cluster.elapsed(), written);
         }
-        long known = seen.getOrDefault(program.balsa, 0L);
+        long known = seen.getOrDefault(program.balsa, ABSENT);
         Duration boundWithDrift = bound.plus(bound.dividedBy(100));
         long old = completed.floorEntry(run.cluster.elapsed().minus(boundWithDrift)).getValue();
-        long read = near.get("x");
+        long read = Objects.requireNonNullElse(near.get("x"), ABSENT);
         assertThat(read)
             .as("reads show own writes and are monotonic")
             .isGreaterThanOrEqualTo(known);
@@ -332,7 +337,8 @@ class DataSeedsTest {
         if (run.random.nextInt(20) == 0) {
           // Another cache of the same map comes and goes.
           try (var second = program.balsa.map("m", Long.class).near(bound)) {
-            assertThat(second.get("x")).isGreaterThanOrEqualTo(old);
+            assertThat(Objects.requireNonNullElse(second.get("x"), ABSENT))
+                .isGreaterThanOrEqualTo(old);
           }
         }
       });
