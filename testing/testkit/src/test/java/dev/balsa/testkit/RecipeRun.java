@@ -263,6 +263,7 @@ public final class RecipeRun implements AutoCloseable {
     }
     cluster.setClientFaultRate(0);
     drain();
+    eventually("member 1 accepts writes again", this::acceptsWrites);
     eventually("no key is left behind", this::hasOnlyLeaseNames);
     assertThat(steps).as("completed steps").isGreaterThan(10);
     cluster.settle();
@@ -274,6 +275,16 @@ public final class RecipeRun implements AutoCloseable {
     eventually(
         "every waiter is served",
         () -> programs.stream().noneMatch(each -> each.isInStep && each.isAlive));
+  }
+
+  /** The models make their final checks on member 1, which may have suffered the last fault. */
+  private boolean acceptsWrites() {
+    try {
+      cluster.member(1).map("absent", Long.class).clear();
+      return true;
+    } catch (RequestFailedException stillRecovering) {
+      return false;
+    }
   }
 
   private boolean hasOnlyLeaseNames() {

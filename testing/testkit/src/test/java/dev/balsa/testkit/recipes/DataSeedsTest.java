@@ -221,7 +221,11 @@ class DataSeedsTest {
   @ParameterizedTest
   @MethodSource(RecipeRun.SEEDS)
   void listeners(long seed) {
-    record Heard(long after, List<MapChange<String, Integer>> changes) {}
+    record Heard(long after, List<MapChange<String, Integer>> changes) {
+      long last() {
+        return changes.isEmpty() ? after : changes.getLast().revision();
+      }
+    }
     try (RecipeRun run = new RecipeRun(seed)) {
       Map<Program, Heard> heard = new LinkedHashMap<>();
       AtomicLong revision = new AtomicLong();
@@ -236,9 +240,8 @@ class DataSeedsTest {
           map.listen(
               after,
               change -> {
-                long last = own.changes.isEmpty() ? after : own.changes.getLast().revision();
                 run.check(
-                    !(change instanceof MapChange.Gap) || last < run.compactRevision(),
+                    !(change instanceof MapChange.Gap) || own.last() < run.compactRevision(),
                     "only a compaction causes a gap");
                 own.changes.add(change);
               });
@@ -249,6 +252,10 @@ class DataSeedsTest {
           map.put("" + run.random.nextInt(5), run.random.nextInt(1000));
         }
       });
+      // A client whose last fault has just ended may still be reconnecting.
+      long end = run.history("m/").mapToLong(Change::revision).max().orElseThrow();
+      heard.forEach((program, own) ->
+          run.eventually("a listener catches up", () -> !program.isAlive() || own.last() >= end));
       heard.forEach((program, own) -> {
         String property = "a listener receives the history, or a gap after a compaction";
         List<Change> expected =
