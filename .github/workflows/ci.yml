@@ -27,6 +27,8 @@ jobs:
           distribution: temurin
           java-version: '25'
           cache: maven
+      - name: Allow user namespaces, in which some tests use fixed ports
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run --coverage
       - name: Upload the coverage report
         uses: actions/upload-artifact@v7

@@ -25,6 +25,8 @@ jobs:
           distribution: temurin
           java-version: '25'
           cache: maven
+      - name: Allow user namespaces, in which some tests use fixed ports
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run --seed ${{ github.run_id }}
       - name: Upload the test reports
         if: failure()
@@ -81,6 +83,8 @@ jobs:
           distribution: temurin
           java-version: '25'
           cache: maven
+      - name: Allow user namespaces, in which some tests use fixed ports
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: bin/campaign ${{ matrix.arguments }}
       - name: Upload the results
         if: always()

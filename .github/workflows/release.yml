@@ -48,6 +48,8 @@ jobs:
         with:
           distribution: temurin
           java-version: '25'
+      - name: Allow user namespaces, in which some tests use fixed ports
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run
 
   build:
