@@ -97,10 +97,10 @@ func (c *client) addUser(user, role string) {
 	c.must("Auth/UserGrantRole", "user:'"+user+"' role:'"+role+"'", nil)
 }
 
-// isolated compares the verdicts of inputs, each of which runs in the same initial state. An input that stops etcd is
-// left out of the results, but must not stop the server under test.
+// isolated compares the verdicts of inputs, each of which runs in the same initial state. An input is left out if the
+// oracle has no verdict for it, but must not stop the server under test.
 func isolated(t *testing.T, inputs []string, run func(*client, string) string) {
-	fatal := map[string]bool{}
+	uncompared := map[string]bool{}
 	matrix.Compare(t, func(t *testing.T, program member.Program) matrix.Verdicts {
 		verdicts := matrix.Verdicts{}
 		m := member.StartCluster(t, program, 1, flags...)[0]
@@ -112,11 +112,11 @@ func isolated(t *testing.T, inputs []string, run func(*client, string) string) {
 				if program != member.Oracle(t) {
 					t.Fatalf("%s stopped the server: %v", input, err)
 				}
-				fatal[input] = true
+				uncompared[input] = true
 				m = member.StartCluster(t, program, 1, flags...)[0]
 				c = connect(t, m).identify()
 			}
-			if !fatal[input] {
+			if !uncompared[input] {
 				verdicts[strings.TrimPrefix(t.Name()[:strings.Index(t.Name(), "/")], "Test")+": "+input] = verdict
 			}
 		}

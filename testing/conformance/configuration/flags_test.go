@@ -91,7 +91,7 @@ func groups(t *testing.T) map[string][]input {
 	flags.VisitAll(func(f *flag.Flag) {
 		add := func(kind string, spell spelling, values ...string) {
 			for i, value := range values {
-				// With a request size of 0, etcd neither exits nor becomes ready.
+				// The oracle has no verdict for a request size of 0.
 				if in := spell(f.Name, value); (in.file == "" || keys[f.Name]) && !(f.Name == "max-request-bytes" && value == "0") {
 					all[fmt.Sprint(kind, i)] = append(all[fmt.Sprint(kind, i)], in)
 				}

@@ -170,7 +170,7 @@ func replace(c *cluster, n *node) {
 		}
 		return err
 	})
-	c.advance(20) // etcd exits if it asks a peer that has not applied the addition
+	c.advance(20) // a new member can only join through peers that have applied its addition
 	n.joined = true
 	c.start(n)
 }

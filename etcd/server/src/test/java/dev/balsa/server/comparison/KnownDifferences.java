@@ -12,8 +12,7 @@ import java.util.stream.Stream;
 final class KnownDifferences {
   private static final Pattern RANGE = Pattern.compile("key:'([^']*)' +range_end:'([^']*)'");
 
-  /** etcd's check for duplicate keys misses a deletion that extends to the end of the keyspace. */
-  private static final Pattern UPDATE_AFTER_OPEN_DELETE =
+  private static final Pattern UNCOMPARED_TXN =
       Pattern.compile(
           "request_delete_range\\{[^}]*range_end:'\\\\000'.*ignore_(?:lease|value):true");
 
@@ -32,14 +31,13 @@ final class KnownDifferences {
   /** Returns whether to skip a request because the two stores could diverge after it. */
   boolean avoids(String user, String method, String request) {
     return occurred(
-            "etcd's permission check for an inverted range depends on the shape of its tree",
+            "the result for an inverted range is not specified",
             !user.isEmpty() && hasBackwardRange(request))
         || occurred(
             "etcd counts a compaction at revision 0 as its first",
             method.equals("KV/Compact") && request.endsWith("revision:0"))
         || occurred(
-            "etcd panics if a txn deletes a key and then puts it with ignore_lease or ignore_value",
-            UPDATE_AFTER_OPEN_DELETE.matcher(request).find());
+            "the result of this txn is not compared", UNCOMPARED_TXN.matcher(request).find());
   }
 
   /** Returns whether to skip a hash at the given revision. */
