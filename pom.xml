@@ -99,12 +99,14 @@
     <version.checkstyle>14.5.0</version.checkstyle>
     <version.errorprone>2.50.0</version.errorprone>
     <version.google-java-format>2.0.0</version.google-java-format>
-    <version.grpc>1.83.1</version.grpc>
+    <version.grpc>1.86.0</version.grpc>
+    <!-- The versions whose names mention Spring Boot are those that it manages. Only tests use them. -->
     <version.grpc-spring-boot-4>1.84.1</version.grpc-spring-boot-4>
     <version.h2>2.6.260</version.h2>
     <version.hdrhistogram>2.2.2</version.hdrhistogram>
     <!-- Jackson 3.2 needs newer annotations than Spring Boot 3.5 manages. -->
     <version.jackson>3.1.10</version.jackson>
+    <!-- Only for tests, as Spring Boot 3.5 manages it. -->
     <version.jackson-2>2.21.4</version.jackson-2>
     <version.jackson-annotations-spring-boot>2.21</version.jackson-annotations-spring-boot>
     <version.jackson-spring-boot-4>3.1.9</version.jackson-spring-boot-4>
@@ -116,27 +118,31 @@
     <version.kotlin>2.3.20</version.kotlin>
     <version.maven-dependency-plugin>3.11.0</version.maven-dependency-plugin>
     <version.mermaid>11.14.0</version.mermaid>
+    <!-- Applications supply Micrometer. This is the oldest supported version, so that Balsa uses nothing that it lacks. -->
     <version.micrometer>1.15.0</version.micrometer>
-    <version.netty>4.2.18.Final</version.netty>
+    <version.netty>4.2.22.Final</version.netty>
+    <!-- Only for tests, as Spring Boot 3.5 manages it. -->
     <version.netty-4.1>4.1.135.Final</version.netty-4.1>
-    <version.nimbus-jose>10.10</version.nimbus-jose>
+    <version.nimbus-jose>10.11.1</version.nimbus-jose>
     <version.nullaway>0.14.3</version.nullaway>
-    <version.opentelemetry>1.68.0</version.opentelemetry>
+    <version.opentelemetry>1.69.1</version.opentelemetry>
     <version.picocli>4.7.7</version.picocli>
     <version.pitest>1.30.2</version.pitest>
     <version.pitest-junit5-plugin>1.2.3</version.pitest-junit5-plugin>
-    <version.protobuf>4.36.1</version.protobuf>
+    <version.protobuf>4.37.1</version.protobuf>
     <!-- Generated classes load on their own protobuf version and on later ones, and applications choose it. -->
     <version.protobuf-oldest>3.25.8</version.protobuf-oldest>
     <version.record-builder>49</version.record-builder>
     <version.snakeyaml>3.2</version.snakeyaml>
-    <version.shedlock>6.9.2</version.shedlock>
+    <version.shedlock>7.12.0</version.shedlock>
+    <!-- Only for tests: the oldest supported version. -->
+    <version.shedlock-6>6.9.2</version.shedlock-6>
     <!-- The Spring modules are compiled against the versions of Spring Boot 3.5, and also tested against those of 4. -->
     <version.spring-boot-3>3.5.16</version.spring-boot-3>
-    <version.spring-boot-4>4.2.0</version.spring-boot-4>
+    <version.spring-boot-4>4.2.1</version.spring-boot-4>
     <version.spring-framework-6>6.2.19</version.spring-framework-6>
     <version.spring-integration-6>6.5.10</version.spring-integration-6>
-    <version.spring-integration-7>7.2.0</version.spring-integration-7>
+    <version.spring-integration-7>7.2.1</version.spring-integration-7>
     <version.teavm>0.16.0</version.teavm>
   </properties>
 
@@ -304,7 +310,7 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>5.1.8</version>
+          <version>5.1.12</version>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
@@ -339,7 +345,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- Tests run on the class path; the compiler checks module-info. -->
             <useModulePath>false</useModulePath>
@@ -371,7 +377,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <inherited>false</inherited>
         <executions>
           <execution>

@@ -111,7 +111,7 @@
                   </additionalClasspathDependencies>
                 </configuration>
               </execution>
-              <!-- Spring Boot 4 manages Netty 4.2 and protobuf 4, as this build does, and a newer gRPC. -->
+              <!-- Spring Boot 4 manages Netty 4.2 and protobuf 4, as this build does, and an older gRPC. -->
               <execution>
                 <id>spring-boot-4</id>
                 <goals>

@@ -1,6 +1,10 @@
 # Runs the tests of Kubernetes' storage layer, from the unchanged module k8s.io/apiserver. Each test that needs etcd gets a new member.
 
-tested=(storage/etcd3 storage/cacher storage/storagebackend/factory registry/generic/registry)
+# All packages whose tests start etcd. After an update, search for those that depend on go.etcd.io/etcd/server/v3/embed with "go list -test".
+tested=(
+  storage/etcd3 storage/etcd3/testserver storage/cacher storage/cacher/consistency storage/cacher/delegator
+  storage/storagebackend/factory registry/generic/registry reconcilers util/peerproxy
+)
 
 # Exists if $server is the launcher of a checkout. For any other server, each member is a process.
 jar=${server%/launcher/balsa-etcd}/target/launcher/balsa.jar

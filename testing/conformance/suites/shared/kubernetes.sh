@@ -11,7 +11,10 @@ install_kubernetes() {
 }
 
 # build_kubernetes_tests PACKAGE ...: compiles tests of the module testing/conformance/kubernetes into $work/NAME.test.
-build_kubernetes_tests() { go -C "$root/testing/conformance/kubernetes" test -vet=off -ldflags=-w -c -o "$work/" "$@"; }
+# Kubernetes 1.38 needs a newer Go than the other modules do, which the go command downloads.
+build_kubernetes_tests() {
+  GOTOOLCHAIN=go1.27.3 go -C "$root/testing/conformance/kubernetes" test -vet=off -ldflags=-w -c -o "$work/" "$@"
+}
 
 # run_kubernetes_tests NAME PATTERN: runs the matching tests of $work/NAME.test, and records the top-level ones.
 run_kubernetes_tests() {

@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"go.etcd.io/etcd/client/pkg/v3/transport"
@@ -108,7 +109,11 @@ func StartEtcd(c *Config) (*Etcd, error) {
 		select {
 		case <-stopping:
 		default:
-			e.failure <- errors.New("the member stopped:\n" + log)
+			err := errors.New("the member stopped:\n" + log)
+			if strings.Contains(log, "another process is listening on") {
+				err = errors.Join(err, syscall.EADDRINUSE) // as from etcd; Kubernetes then tries other ports
+			}
+			e.failure <- err
 		}
 		close(e.failure)
 		close(ended)

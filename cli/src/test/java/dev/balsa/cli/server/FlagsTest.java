@@ -312,7 +312,7 @@ class FlagsTest {
 
   @Test
   void printsEtcdVersionOnFirstLine() {
-    assertThat(Run.of("etcd", "--version").out()).startsWith("etcd Version: 3.7.4");
+    assertThat(Run.of("etcd", "--version").out()).startsWith("etcd Version: 3.7.5");
     assertThat(Run.of("etcd", "--nmae").code()).isEqualTo(2);
   }
 }

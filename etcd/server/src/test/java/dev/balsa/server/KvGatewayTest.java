@@ -278,7 +278,7 @@ class KvGatewayTest {
                   : status)
           .isEqualTo(
               "{\"header\":{\"cluster_id\":\"18446744073709551614\",\"member_id\":\"1\","
-                  + "\"revision\":\"2\",\"raft_term\":\"3\"},\"version\":\"3.7.4\","
+                  + "\"revision\":\"2\",\"raft_term\":\"3\"},\"version\":\"3.7.5\","
                   + "\"dbSize\":\"207\",\"leader\":\"1\",\"raftIndex\":\""
                   + (applied + 1)
                   + "\",\"raftTerm\":\"3\","
@@ -290,7 +290,7 @@ class KvGatewayTest {
       served.local.heal();
       assertThat(served.get("/version").body())
           .startsWith(
-              "{\"etcdserver\":\"3.7.4\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\",\"balsa\":\"")
+              "{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\",\"balsa\":\"")
           .containsPattern("\"balsa\":\"\\d+\\.\\d+\\.\\d+");
       assertThat(served.get("/balsa/status").json().get("store").get("keys").asLong()).isEqualTo(1);
       assertThat(served.get("/health").body()).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");

@@ -8,6 +8,7 @@ import dev.balsa.recipes.DistributedMap;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -23,6 +24,7 @@ import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
 
 /**
  * Provides ShedLock's locks on a member or a client, so that one instance of an application at a
@@ -49,8 +51,9 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  * The clocks of different machines are never compared, so they need not be synchronized.
  *
  * <p>Locking, extending and unlocking ignore interrupts and preserve the interrupt status. They
- * throw {@link dev.balsa.exception.RequestFailedException} if the cluster does not respond;
- * ShedLock then does not run the task. This class is thread-safe.
+ * throw {@link LockException} if a request fails, as ShedLock 7 requires of a provider. If the
+ * cluster has not responded, its cause is a {@link RequestFailedException}. ShedLock does not run a
+ * task whose locking has failed. This class is thread-safe.
  */
 @SuppressWarnings("CollectionUndefinedEquality") // The sets compare futures by identity.
 public final class BalsaLockProvider implements ExtensibleLockProvider {
@@ -89,7 +92,7 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
    *
    * @param configuration the name and the durations of the lock
    * @return the lock, or an empty optional if it is held
-   * @throws dev.balsa.exception.RequestFailedException if the cluster does not respond
+   * @throws LockException if the request fails, for example because the cluster does not respond
    */
   @Override
   public Optional<SimpleLock> lock(LockConfiguration configuration) {
@@ -102,10 +105,12 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
     try {
       isLocked = call(() -> tokens.putIfAbsent(name, token, ttl(configuration)) == null);
       return isLocked ? Optional.of(new TaskLock(configuration, token, task)) : Optional.empty();
-    } catch (UnknownOutcomeException unknown) {
-      // The task will not run here, so an entry would only keep it from running elsewhere.
-      var unusedRemoval = balsa.async(despiteClose(() -> tokens.remove(name, token)));
-      throw unknown;
+    } catch (LockException failed) {
+      if (failed.getCause() instanceof UnknownOutcomeException) {
+        // The task will not run here, so an entry would only keep it from running elsewhere.
+        var unusedRemoval = balsa.async(despiteClose(() -> tokens.remove(name, token)));
+      }
+      throw failed;
     } finally {
       if (!isLocked) {
         task.complete(true);
@@ -140,7 +145,8 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
     try {
       return balsa.async(request).join();
     } catch (CompletionException failed) {
-      throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
+      Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
+      throw new LockException(cause.toString(), cause);
     } finally {
       if (wasInterrupted) {
         Thread.currentThread().interrupt();

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Balsa;
 import dev.balsa.exception.RequestFailedException;
+import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testkit.BalsaTest;
@@ -29,6 +30,8 @@ import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -252,8 +255,50 @@ class BalsaLockProviderTest {
   void lockingFailsWithoutAMajority() throws InterruptedException {
     cluster.isolate(1);
 
-    assertThatThrownBy(() -> lock(first, MINUTE, ZERO)).isInstanceOf(RequestFailedException.class);
+    assertRequestFails(() -> lock(first, MINUTE, ZERO));
     assertThat(first.awaitUnlocked(ZERO)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void everyFailedRequestThrowsLockException(boolean isClosed) {
+    Duration hour = Duration.ofHours(1);
+    SimpleLock plain = lock(first, hour, ZERO).orElseThrow();
+    SimpleLock withMinimum =
+        first.lock(new LockConfiguration(ClockProvider.now(), "other", hour, hour)).orElseThrow();
+    if (isClosed) {
+      cluster.member(1).close();
+    } else {
+      cluster.isolate(1);
+    }
+
+    assertRequestFails(() -> plain.extend(hour, ZERO));
+    assertRequestFails(plain::unlock);
+    assertRequestFails(withMinimum::unlock);
+    assertRequestFails(() -> lock(first, MINUTE, ZERO));
+  }
+
+  @Test
+  void aLockWithAnUnknownOutcomeIsRemoved() {
+    int unknownOutcomes = 0;
+    for (int micros = 0; micros < 3000; micros += 300) {
+      Balsa member = cluster.member(1);
+      var locking = member.async(() -> lock(first, Duration.ofHours(1), ZERO));
+      cluster.advance(Duration.ofNanos(1000L * micros));
+      cluster.isolate(1);
+      Throwable failure =
+          locking.handle((lock, failed) -> failed == null ? null : failed.getCause()).join();
+      cluster.heal();
+      cluster.advance(ofSeconds(5));
+      if (failure == null) {
+        locking.join().orElseThrow().unlock();
+      } else if (failure instanceof UnknownOutcomeException
+          || failure.getCause() instanceof UnknownOutcomeException) {
+        unknownOutcomes++;
+      }
+      assertThat(isFree()).as("isolated after %d us", micros).isTrue();
+    }
+    assertThat(unknownOutcomes).isPositive();
   }
 
   @Test
@@ -305,6 +350,12 @@ class BalsaLockProviderTest {
         minimumEnd = now.plus(atLeast);
       }
     }
+  }
+
+  private static void assertRequestFails(ThrowingCallable call) {
+    assertThatThrownBy(call)
+        .isInstanceOf(LockException.class)
+        .hasCauseInstanceOf(RequestFailedException.class);
   }
 
   private void assertExpiresAfter(Duration time) {
