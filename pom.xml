@@ -102,6 +102,8 @@
     <version.grpc>1.86.0</version.grpc>
     <!-- The versions whose names mention Spring Boot are those that it manages. Only tests use them. -->
     <version.grpc-spring-boot-4>1.84.1</version.grpc-spring-boot-4>
+    <!-- Without this, the older version that protobuf-java-util asks for would win. -->
+    <version.gson>2.15.0</version.gson>
     <version.h2>2.6.260</version.h2>
     <version.hdrhistogram>2.2.2</version.hdrhistogram>
     <!-- Jackson 3.2 needs newer annotations than Spring Boot 3.5 manages. -->
@@ -227,6 +229,11 @@
         <version>${version.protobuf}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.google.code.gson</groupId>
+        <artifactId>gson</artifactId>
+        <version>${version.gson}</version>
       </dependency>
       <dependency>
         <groupId>tools.jackson.core</groupId>

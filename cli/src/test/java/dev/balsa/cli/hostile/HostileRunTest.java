@@ -35,7 +35,7 @@ class HostileRunTest {
    */
   private static final String QUOTA = "--quota-backend-bytes=36MiB";
 
-  /** etcd has no memory limit, and some attacks would make it use all that the machine has. */
+  /** Protects the machine that runs the comparison. */
   private static final long ETCD_RESIDENT_BYTES_MAX = 4L << 30;
 
   private final List<String> program =

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The differences that the comparison tolerates. docs/server/differences.md explains them. */
+/** The differences that the comparison tolerates, and the requests that it leaves out. */
 final class KnownDifferences {
   private static final Pattern RANGE = Pattern.compile("key:'([^']*)' +range_end:'([^']*)'");
 
@@ -37,7 +37,7 @@ final class KnownDifferences {
             "etcd counts a compaction at revision 0 as its first",
             method.equals("KV/Compact") && request.endsWith("revision:0"))
         || occurred(
-            "the result of this txn is not compared", UNCOMPARED_TXN.matcher(request).find());
+            "the result of this txn is not specified", UNCOMPARED_TXN.matcher(request).find());
   }
 
   /** Returns whether to skip a hash at the given revision. */
