@@ -117,6 +117,7 @@ func key(k crypto.Signer) option       { return func(t *template) { t.key = k } 
 func cn(name string) option            { return func(t *template) { t.Subject.CommonName = name } }
 func usage(u x509.KeyUsage) option     { return func(t *template) { t.KeyUsage = u } }
 func eku(u ...x509.ExtKeyUsage) option { return func(t *template) { t.ExtKeyUsage = u } }
+func keyID(id byte) option             { return func(t *template) { t.SubjectKeyId = []byte{id} } }
 func same(c *cert) option              { return func(t *template) { t.key, t.Subject = c.key, c.Subject } }
 
 func signed(algorithm x509.SignatureAlgorithm) option {
@@ -202,6 +203,7 @@ func (p *pki) chains() cases {
 		all["root: "+name] = p.issue(p.trust(p.ca(nil, change))).chain()
 	}
 	all["root: P-224"] = p.issue(p.trust(p.ca(nil, key(ec(elliptic.P224()))))).chain()
+	all["leaf: critical CRL distribution point"] = p.issue(p.root, extension(true, "\x30\x10\x30\x0e\xa0\x0c\xa0\x0a\x86\x08http://a", 2, 5, 29, 31)).chain()
 	all["leaf: empty subject"] = p.issue(p.root, cn("")).chain()
 	all["leaf: relative URI"] = p.issue(p.root, names("127.0.0.1", "a/b")).chain()
 	rsaRoot := p.trust(p.ca(nil, key(rsaKey)))
@@ -233,6 +235,12 @@ func (p *pki) paths(all cases) {
 	middle, old, foreign := p.ca(p.root), p.trust(p.ca(nil, expired)), p.ca(nil)
 	leaf := p.issue(middle)
 	p.trust(p.ca(nil, same(old)))
+	// Each of these roots is trusted only in a renewed form, which has another serial number and key identifier.
+	renewed := func(options ...option) *cert {
+		root := p.ca(nil, keyID(1))
+		p.trust(p.ca(nil, append(options, same(root), keyID(2))...))
+		return root
+	}
 	deep := p.root
 	for range 6 {
 		deep = p.ca(deep)
@@ -251,6 +259,10 @@ func (p *pki) paths(all cases) {
 		"trusted expired leaf":            p.trust(p.issue(nil, expired)).chain(),
 		"self-signed leaf":                p.issue(nil).chain(),
 		"renewed root":                    p.issue(old).chain(),
+		"root with a new key identifier":  p.issue(renewed()).chain(),
+		"renewed root, intermediate":      p.issue(p.ca(renewed())).chain(),
+		"renewed root, too long":          p.issue(p.ca(renewed(noneMore))).chain(),
+		"renewed root, name constraint":   p.issue(renewed(constraint("permit ip 10.0.0.0/8"))).chain(),
 		"cross-signed root":               p.issue(foreign).chain(p.ca(p.root, same(foreign))),
 		"expired and valid intermediate":  alone(leaf).chain(p.ca(p.root, same(middle), expired), middle),
 		"unsuited and valid intermediate": alone(leaf).chain(p.ca(p.root, same(middle), eku(x509.ExtKeyUsageCodeSigning)), middle),

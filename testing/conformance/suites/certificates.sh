@@ -9,6 +9,12 @@ openssl_recipe() (
     openssl x509 -req -in leaf.csr -CA ca.crt -CAkey ca.key -out leaf.crt ${3:+-extfile extensions} "${@:4}"
 )
 
+# The leaf names its CA's serial number, as with easy-rsa. The CA is then renewed with the same name and key.
+renewed_recipe() {
+  openssl_recipe renewed-ca rsa:2048 'subjectAltName=IP:127.0.0.1\nauthorityKeyIdentifier=keyid,issuer:always\n' &&
+    openssl req -x509 -key recipes/renewed-ca/ca.key -subj /CN=renewed-ca -out recipes/renewed-ca/ca.crt
+}
+
 cfssl_recipe() (
   mkdir -p recipes/cfssl && cd recipes/cfssl &&
     echo '{"CN":"cfssl","key":{"algo":"ecdsa","size":256}}' | cfssl gencert -initca - | cfssljson -bare ca &&
@@ -38,7 +44,7 @@ prepare() {
     openssl_recipe pss-with-long-salt rsa:2048 "$names" -sigopt rsa_padding_mode:pss -sigopt rsa_pss_saltlen:64 &&
     openssl_recipe rsa-512 rsa:512 "$names" &&
     openssl_recipe ed448 ed448 "$names" &&
-    cfssl_recipe && kubeadm_recipes
+    renewed_recipe && cfssl_recipe && kubeadm_recipes
 }
 
 run() {

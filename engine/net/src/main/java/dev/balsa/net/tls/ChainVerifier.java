@@ -277,7 +277,10 @@ final class ChainVerifier extends X509ExtendedTrustManager {
     /** Runs the JDK's validator, which is also the only check of certificate policies. */
     private void checkPkix(List<X509Certificate> path, X509Certificate anchor)
         throws GeneralSecurityException {
-      PKIXParameters parameters = new PKIXParameters(Set.of(new TrustAnchor(anchor, null)));
+      // Given the certificate, it would also compare the serial number and the key identifier,
+      // which change when a CA is renewed.
+      var trusted = new TrustAnchor(anchor.getSubjectX500Principal(), anchor.getPublicKey(), null);
+      PKIXParameters parameters = new PKIXParameters(Set.of(trusted));
       parameters.setDate(Date.from(now));
       parameters.setRevocationEnabled(false);
       parameters.setPolicyQualifiersRejected(false);

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a path must also pass the JDK's validator, except for the waived rules. */
 class PkixTest {
@@ -64,6 +66,39 @@ class PkixTest {
     assertRejected(issue(middle, "leaf", tomorrow, extension("2.5.29.17", Der.sequence(other))));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void renewedRootKeepsItsCertificatesValid(boolean namesSerialNumber) throws Exception {
+    TestCertificate expired = issue(null, "ca", now.minusSeconds(60), CA, keyIdentifier(1));
+    TestCertificate renewed = issue(null, expired.keys(), "ca", tomorrow, CA, keyIdentifier(2));
+    X509Certificate old = expired.certificate();
+    byte[] reference =
+        namesSerialNumber
+            ? Der.sequence(
+                Der.of(0xa1, Der.of(0xa4, old.getIssuerX500Principal().getEncoded())),
+                Der.of(0x82, old.getSerialNumber().toByteArray()))
+            : Der.sequence(Der.of(0x80, new byte[] {1}));
+    byte[] authority = extension("2.5.29.35", reference);
+
+    verify(issue(expired, "leaf", tomorrow, HOST, authority), renewed);
+    verify(
+        issue(issue(expired, "middle", tomorrow, CA, authority), "leaf", tomorrow, HOST), renewed);
+
+    TestCertificate leaf = issue(expired, "leaf", tomorrow, HOST, authority);
+    for (TestCertificate unsuited :
+        List.of(
+            expired,
+            issue(null, "ca", tomorrow, CA, keyIdentifier(1)),
+            issue(null, expired.keys(), "ca", tomorrow, CA, permits("other")),
+            issue(null, expired.keys(), "ca", tomorrow, keyIdentifier(1)))) {
+      assertThatThrownBy(() -> verify(leaf, unsuited)).isInstanceOf(CertificateException.class);
+    }
+  }
+
+  private static byte[] keyIdentifier(int value) {
+    return extension("2.5.29.14", Der.of(Der.OCTET_STRING, new byte[] {(byte) value}));
+  }
+
   /** Returns a CA with a noncritical constraint on directory names, which Go ignores. */
   private TestCertificate constrainedCa(TestCertificate issuer) throws GeneralSecurityException {
     byte[] name = root.certificate().getSubjectX500Principal().getEncoded();
@@ -78,11 +113,15 @@ class PkixTest {
   }
 
   private void verify(TestCertificate leaf) throws CertificateException {
+    verify(leaf, root);
+  }
+
+  private void verify(TestCertificate leaf, TestCertificate trusted) throws CertificateException {
     X509Certificate[] chain =
         Stream.iterate(leaf, Objects::nonNull, TestCertificate::issuer)
             .map(TestCertificate::certificate)
             .toArray(X509Certificate[]::new);
-    new ChainVerifier(List.of(root.certificate()), null, TlsRules.defaults(false), () -> now)
+    new ChainVerifier(List.of(trusted.certificate()), null, TlsRules.defaults(false), () -> now)
         .checkClientTrusted(chain, "EC");
   }
 }
