@@ -58,8 +58,13 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
     }
   }
 
-  /** The changes from sub-revision {@code offset} of {@code first} through {@code last}. */
-  record Query(History history, Filter filter, long first, int offset, long last) {}
+  /**
+   * The changes from sub-revision {@code offset} of {@code first} through {@code last}.
+   *
+   * @param isReplay whether {@code first} is older than the watcher that reads it
+   */
+  record Query(
+      History history, Filter filter, long first, int offset, long last, boolean isReplay) {}
 
   HistoryBatch {
     changes = Collections.unmodifiableList(changes);
@@ -83,6 +88,7 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
     long revision = query.first;
     int ofEarlierRevisions = 0;
     long bytes = 0;
+    long bytesMax = (query.isReplay ? 4 : 2) * limits.batchBytesMax();
     int work = 0;
     int nextSkip = 0;
     for (Change change = all.next(); change != null; change = all.next()) {
@@ -92,8 +98,9 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
         if (query.offset > 0) {
           return new HistoryBatch(changes, query.first, 0);
         }
+        // Some programs expect a whole replay in one message, so it ends only at bytesMax.
         if (revision > query.last
-            || bytes >= limits.batchBytesMax()
+            || (!query.isReplay && bytes >= limits.batchBytesMax())
             || work >= limits.batchChangesMax()) {
           return new HistoryBatch(changes, Math.min(query.last, revision - 1), 0);
         }
@@ -101,7 +108,7 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
       boolean wanted = filter.acceptsType(change) && filter.keys.contains(change.key());
       long size = wanted ? sizeBytes(change) : 0;
       if (work >= 2 * limits.batchChangesMax()
-          || (wanted && bytes > 0 && bytes + size > 2 * limits.batchBytesMax())) {
+          || (wanted && bytes > 0 && bytes + size > bytesMax)) {
         return revision == query.first
             ? new HistoryBatch(changes, revision, change.sub())
             : new HistoryBatch(changes.subList(0, ofEarlierRevisions), revision - 1, 0);

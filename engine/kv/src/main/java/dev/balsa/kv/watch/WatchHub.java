@@ -255,7 +255,7 @@ public final class WatchHub {
       return;
     }
     long first = dispatched + 1;
-    Query query = query(Filter.ALL, first, 0, view.revision(), 0);
+    Query query = query(Filter.ALL, first, 0, view.revision(), 0, /* isReplay= */ false);
     if (query == null) {
       dispatched = compacted.startAfter(first, view.compactRevision()) - 1;
       marking = new Marking(null, first);
@@ -309,14 +309,15 @@ public final class WatchHub {
 
   /** Returns a query of the oldest suitable history, or null if {@code first} is compacted. */
   private @Nullable Query query(
-      Filter filter, long first, int offset, long last, long compactRevisionMin) {
+      Filter filter, long first, int offset, long last, long compactRevisionMin, boolean isReplay) {
     Retained old = compacted.find(first, compactRevisionMin);
     if (old != null) {
-      return new Query(old.history(), filter, first, offset, Math.min(last, old.revision()));
+      return new Query(
+          old.history(), filter, first, offset, Math.min(last, old.revision()), isReplay);
     }
     return first < view.compactRevision()
         ? null
-        : new Query(view.history(), filter, first, offset, last);
+        : new Query(view.history(), filter, first, offset, last, isReplay);
   }
 
   private void offer(Watcher watcher, List<Change> ofItsKeys, History history) {
@@ -367,7 +368,8 @@ public final class WatchHub {
 
   private void markNextPart(Part last, long first) {
     if (last.batch.isPartial()) {
-      Query rest = new Query(last.history, Filter.ALL, dispatched, last.batch.offset(), dispatched);
+      Query rest =
+          new Query(last.history, Filter.ALL, dispatched, last.batch.offset(), dispatched, false);
       readChanges(rest, first, batch -> startMarking(new Part(last.history, batch), first));
     } else {
       marking = null;
@@ -395,7 +397,13 @@ public final class WatchHub {
   private void catchUp(Watcher watcher) {
     WatchStream stream = watcher.stream;
     Query query =
-        query(watcher.filter, watcher.next, watcher.offset, dispatched, watcher.compactRevision);
+        query(
+            watcher.filter,
+            watcher.next,
+            watcher.offset,
+            readableRevision(watcher),
+            watcher.compactRevision,
+            watcher.next <= watcher.createRevision);
     if (query == null) {
       remove(watcher);
       stream.sink.send(
@@ -493,7 +501,7 @@ public final class WatchHub {
     detach(watcher);
     watcher.next = next;
     watcher.offset = 0;
-    if (next <= dispatched) {
+    if (next <= readableRevision(watcher)) {
       watcher.state = State.UNSYNCED;
       watcher.stream.unsynced.add(watcher);
       schedule(watcher.stream);
@@ -505,6 +513,14 @@ public final class WatchHub {
       watcher.stream.aheadCount++;
       ahead.add(watcher);
     }
+  }
+
+  /**
+   * Returns the last revision that a watcher reads for itself. That includes its whole past, whose
+   * batches would otherwise depend on how far the hub had dispatched.
+   */
+  private long readableRevision(Watcher watcher) {
+    return Math.max(dispatched, watcher.createRevision);
   }
 
   private void detach(Watcher watcher) {

@@ -27,7 +27,7 @@ final class Watcher {
   final HistoryBatch.Filter filter;
 
   /** The store's revision when the watcher was created. */
-  private final long createRevision;
+  final long createRevision;
 
   /** The store's compaction revision when the watcher was created. */
   final long compactRevision;

@@ -67,10 +67,26 @@ class WatchHubTest implements WatchSink {
 
   @Test
   void batchRespectsByteLimit() {
-    member.apply(PutRequest.of(Bytes.utf8("a"), Bytes.wrap(new byte[5000])));
+    watch(ALL, 0);
+    ready = false;
+    putBytes("a", 5000);
     putEach("b");
-    watch(ALL, 1);
-    assertThat(sent()).containsExactly("created 0 at 3", "0: a2", "0: b3");
+    sent();
+    resume();
+    assertThat(sent()).containsExactly("0: a2", "0: b3");
+  }
+
+  @Test
+  void replayedBatchReachesFourTimesTheByteLimit() {
+    putBytes("a", 8000);
+    putBytes("b", 8000);
+    putBytes("c", 8000);
+    watch(ALL, 2);
+    assertThat(sent()).containsExactly("created 0 at 4", "0: a2 b3", "0: c4");
+  }
+
+  private void putBytes(String key, int length) {
+    member.apply(PutRequest.of(Bytes.utf8(key), Bytes.wrap(new byte[length])));
   }
 
   @Test

@@ -65,10 +65,19 @@ final class EventEncoder {
         .toList();
   }
 
-  /** Returns the start of a message that is written in parts, through the given events. */
+  /**
+   * Returns the start of a message that is written in parts, through the given events. Its header
+   * has the revision through which the message completes the watcher.
+   */
   ByteString start(Events events) {
-    ByteString header = encode(events).revisions.getLast().header;
-    return header.concat(fields(events.watchId(), false)).concat(joined(events));
+    return header(events.revision()).concat(fields(events.watchId(), false)).concat(joined(events));
+  }
+
+  private ByteString header(long revision) {
+    ResponseHeader header = headers.apply(revision);
+    return json
+        ? ByteString.copyFromUtf8("{\"result\":{\"header\":" + JsonParts.print(header))
+        : WatchResponse.newBuilder().setHeader(header).build().toByteString();
   }
 
   private ByteString fields(long id, boolean fragment) {
@@ -146,8 +155,7 @@ final class EventEncoder {
     if (encoded == null) {
       List<Revision> revisions = new ArrayList<>();
       for (Events part : byRevision(events)) {
-        ResponseHeader header = headers.apply(part.revision());
-        revisions.add(json ? json(header, part) : protobuf(header, part));
+        revisions.add(new Revision(header(part.revision()), json ? json(part) : protobuf(part)));
       }
       encoded = new Encoded(events.changes(), revisions);
       if (events.request().has(Option.PREV_KV)) {
@@ -183,16 +191,14 @@ final class EventEncoder {
   }
 
   /** Relies on protobuf merging concatenated messages. */
-  private static Revision protobuf(ResponseHeader header, Events events) {
+  private static ByteString protobuf(Events events) {
     WatchResponse.Builder message = WatchResponse.newBuilder();
     events.changes().forEach(change -> message.addEvents(event(events, change)));
-    return new Revision(
-        WatchResponse.newBuilder().setHeader(header).build().toByteString(),
-        message.build().toByteString());
+    return message.build().toByteString();
   }
 
   /** Avoids the generic printer, whose reflection would occupy the event loop much longer. */
-  private static Revision json(ResponseHeader header, Events events) {
+  private static ByteString json(Events events) {
     StringBuilder text = new StringBuilder();
     for (Change change : events.changes()) {
       Event event = event(events, change);
@@ -204,9 +210,7 @@ final class EventEncoder {
       }
       text.append('}');
     }
-    return new Revision(
-        ByteString.copyFromUtf8("{\"result\":{\"header\":" + JsonParts.print(header)),
-        ByteString.copyFromUtf8(text.toString()));
+    return ByteString.copyFromUtf8(text.toString());
   }
 
   private static void append(StringBuilder text, dev.balsa.etcd.kv.KeyValue pair) {

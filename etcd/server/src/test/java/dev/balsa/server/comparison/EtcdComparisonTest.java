@@ -48,6 +48,11 @@ final class EtcdComparisonTest {
   }
 
   @Test
+  void largeAndReplayedMessagesMatchEtcd() throws Exception {
+    compare(WatchPair::compareLargeMessages);
+  }
+
+  @Test
   void agedClusterMatchesEtcd() throws Exception {
     Path snapshot = AgedCluster.snapshot(directory);
     try (LocalCluster etcd = LocalCluster.create(1, etcdCommand(), directory);

@@ -100,16 +100,51 @@ final class WatchPair {
         }
         compareNext(servers, create, etcd, balsa, writes);
         if (burst % 5 == 0) {
-          compareReplay(servers, revision + 1);
+          compareReplay(servers, "key:'a' range_end:'c'", revision + 1);
         }
         revision += writes;
       }
     }
   }
 
-  private static void compareReplay(Comparison servers, long start) {
+  /**
+   * Compares whole messages, with their headers, that exceed each size at which the server encodes
+   * or sends them differently. The latest write before a replay is to another key.
+   */
+  static void compareLargeMessages(Comparison servers, RandomRequests random) {
     var clients = servers.clients(Comparison.ANONYMOUS);
-    String create = "create_request{key:'a' range_end:'c' start_revision:" + start + "}";
+    for (int kib : new int[] {1, 3, 40, 300, 600, 1000, 1200}) {
+      String keys = "key:'%d/' range_end:'%d0'".formatted(kib, kib);
+      String create = "create_request{" + keys + "}";
+      try (var etcd = clients.etcd().open(METHOD, TextClient.request(METHOD, create));
+          var balsa = clients.balsa().open(METHOD, TextClient.request(METHOD, create))) {
+        compareNext(servers, create, etcd, balsa, 1);
+        for (boolean isOneRevision : new boolean[] {true, false}) {
+          long start = servers.revision() + 1;
+          int count = 2 + random.below(20);
+          String value = "v".repeat(kib * 1024 / count);
+          StringBuilder txn = new StringBuilder();
+          for (int i = 1; i <= count; i++) {
+            txn.append(
+                "success{request_put{key:'%d/%d-%d' value:'%s'}}".formatted(kib, start, i, value));
+            if (!isOneRevision || i == count) {
+              servers.call(Comparison.ANONYMOUS, "KV/Txn", txn.toString());
+              compareNext(servers, create, etcd, balsa, 1);
+              txn.setLength(0);
+            }
+          }
+          servers.call(Comparison.ANONYMOUS, "KV/Put", "key:'other'");
+          if (kib < 1024) {
+            compareReplay(servers, keys + random.maybe(50, " fragment:true"), start);
+          }
+        }
+      }
+    }
+  }
+
+  private static void compareReplay(Comparison servers, String keys, long start) {
+    var clients = servers.clients(Comparison.ANONYMOUS);
+    String create = "create_request{" + keys + " start_revision:" + start + "}";
     try (var etcd = clients.etcd().open(METHOD, TextClient.request(METHOD, create));
         var balsa = clients.balsa().open(METHOD, TextClient.request(METHOD, create))) {
       compareNext(servers, create, etcd, balsa, 2); // the confirmation, and then all events
