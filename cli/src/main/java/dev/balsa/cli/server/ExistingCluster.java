@@ -5,6 +5,7 @@ import dev.balsa.cli.output.Failure;
 import dev.balsa.core.Configuration;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.log.UnsupportedFormatException;
+import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.Security;
 import dev.balsa.server.ExitCode;
@@ -90,9 +91,16 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
     }
   }
 
-  /** Returns the member that previously ran at this process's URLs, or null if none is known. */
-  @Nullable MemberIdentity formerIdentity() {
-    ClusterDescription cluster = newest(describe(JOIN_MILLIS, new ConcurrentHashMap<>()));
+  /**
+   * Returns the member that previously ran at this process's URLs, or null if none is known.
+   *
+   * @param running the member that this process runs, if any. Peers that count it as a member may
+   *     have met only this run, so it is left to their handshakes to detect an earlier one
+   */
+  @Nullable MemberIdentity formerIdentity(@Nullable Identity running) {
+    List<ClusterDescription> peers = describe(JOIN_MILLIS, new ConcurrentHashMap<>());
+    ClusterDescription cluster =
+        newest(peers.stream().filter(each -> running == null || !each.includes(running)).toList());
     long id = cluster == null ? 0 : cluster.memberAt(own);
     return cluster == null || !cluster.started().contains(id) ? null : identity(cluster, id, true);
   }
@@ -154,12 +162,12 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
               + ". Start it with --initial-cluster-state existing.");
     }
     return new Failure(
-        ExitCode.RETIRED,
+        ExitCode.DIRECTORY_GONE,
         ("Member %s has already been bootstrapped, but this data directory is empty. Check"
-                + " --data-dir. If its data is lost, start it with --rejoin, or run 'etcdctl member"
-                + " remove %s' and 'etcdctl member add', and start it with --initial-cluster-state"
-                + " existing. Both require a majority of the voters; if that is lost too, see:"
-                + " balsa faq the-cluster-is-unavailable")
+                + " --data-dir, and that its volume is mounted. If its data is lost, start it with"
+                + " --rejoin, or run 'etcdctl member remove %s' and 'etcdctl member add', and start"
+                + " it with --initial-cluster-state existing. Both require a majority of the"
+                + " voters; if that is lost too, see: balsa faq the-cluster-is-unavailable")
             .formatted(hex, hex));
   }
 
@@ -180,9 +188,11 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
         cluster.aliases());
   }
 
+  /** The peer that has applied the most may itself have started without its data. */
   private static @Nullable ClusterDescription newest(List<ClusterDescription> descriptions) {
     return descriptions.stream()
         .max(Comparator.comparingLong(ClusterDescription::appliedIndex))
+        .map(newest -> newest.withStartedOf(descriptions))
         .orElse(null);
   }
 

@@ -155,7 +155,7 @@ record MemberIdentity(
               + "; correct one of them");
     }
     ExistingCluster existing = new ExistingCluster(others(flags), own, security);
-    MemberIdentity former = flags.isOn(Flag.REJOIN) ? existing.formerIdentity() : null;
+    MemberIdentity former = flags.isOn(Flag.REJOIN) ? existing.formerIdentity(null) : null;
     if (former != null) {
       return former;
     }

@@ -69,7 +69,7 @@ public final class ServerCommand implements Callable<Integer> {
             "",
             "Exit codes: 0 removed from the cluster, 2 invalid flag, 3 already running, 4 port in"
                 + " use, 5 corrupt log, 6 data of etcd, 10 failed while running, 11 rejected by"
-                + " the cluster, 16 data of a newer version, 143 SIGTERM. See"
+                + " the cluster, 15 data missing, 16 data of a newer version, 143 SIGTERM. See"
                 + " docs/reference/exit-codes.md.");
     return spec;
   }
@@ -171,7 +171,7 @@ public final class ServerCommand implements Callable<Integer> {
       former =
           flags.isOn(Flag.REJOIN) && isDataLoss(failed) && peers.others().isEmpty()
               ? new ExistingCluster(MemberIdentity.others(flags), peers.own(), peers.security())
-                  .formerIdentity()
+                  .formerIdentity(null)
               : null;
       if (former == null || former.members().size() == 1) {
         throw failed;

@@ -53,7 +53,7 @@ final class ServerProcess implements Server.Lifecycle {
     describe(server.member());
     Thread warmUp = Thread.ofPlatform().daemon().name("balsa-warm-up").start(server::warmUp);
     if (flags.isOn(Flag.REJOIN)) {
-      searchForCluster(server.member().raftNode());
+      searchForCluster(peers, server.member());
     }
     if (server.awaitReady()) {
       warmUp.join();
@@ -78,10 +78,12 @@ final class ServerProcess implements Server.Lifecycle {
    * been down when it started, and if their cluster was restored or recovered, their handshakes
    * take this member for one of another cluster.
    */
-  private void searchForCluster(RaftNode node) throws InterruptedException {
+  static void searchForCluster(ExistingCluster peers, EmbeddedMember member)
+      throws InterruptedException {
+    RaftNode node = member.raftNode();
     while (isForming(node)) {
       Thread.sleep(SEARCH_INTERVAL_MILLIS);
-      MemberIdentity former = peers.formerIdentity();
+      MemberIdentity former = peers.formerIdentity(member.identity());
       if (former != null && isForming(node)) {
         throw new ClusterFoundException(former);
       }

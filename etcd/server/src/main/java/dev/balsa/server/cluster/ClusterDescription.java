@@ -8,6 +8,7 @@ import dev.balsa.core.ConfigurationCodec;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.Identity;
+import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.Security;
 import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.node.NodeStatus;
@@ -26,7 +27,8 @@ import java.util.stream.Stream;
  * @param bootstrapId as in {@link Identity}
  * @param appliedIndex identifies the most recent of several descriptions
  * @param aliases see {@link Bootstrap#aliases}
- * @param started the members that have run before
+ * @param started the members that are known to have run, which can include the running process that
+ *     asks
  */
 public record ClusterDescription(
     long clusterId,
@@ -41,12 +43,15 @@ public record ClusterDescription(
   static ClusterDescription of(ServedMember member) {
     NodeStatus status = member.node().status();
     Configuration members = status.members().configuration();
-    List<Long> started =
+    Stream<Long> named =
         member.store().view().members().values().stream()
             .filter(each -> !each.name().isEmpty())
-            .map(MemberAttributes::id)
-            .filter(members::isMember)
-            .toList();
+            .map(MemberAttributes::id);
+    // After a restart, the names in the log are not applied until there is a quorum. A member that
+    // does not vote yet may only have the number of one that was met.
+    Stream<Long> met =
+        members.voters().stream().filter(each -> member.hasMet().test(MemberId.number(each)));
+    List<Long> started = Stream.concat(named, met).filter(members::isMember).distinct().toList();
     Identity identity = member.identity();
     return new ClusterDescription(
         identity.clusterId(),
@@ -128,6 +133,24 @@ public record ClusterDescription(
     } catch (UnknownHostException unresolved) {
       return false;
     }
+  }
+
+  /** Returns whether a running member is one of the described ones. */
+  public boolean includes(Identity member) {
+    return member.clusterId() == clusterId
+        && member.bootstrapId() == bootstrapId
+        && members.isMember(member.memberId());
+  }
+
+  /** Returns a copy in which a voter has also run if another member of this cluster says so. */
+  public ClusterDescription withStartedOf(List<ClusterDescription> others) {
+    Stream<Long> reported =
+        others.stream()
+            .filter(each -> each.clusterId == clusterId)
+            .flatMap(each -> each.started.stream())
+            .filter(members.voters()::contains);
+    List<Long> all = Stream.concat(started.stream(), reported).distinct().toList();
+    return new ClusterDescription(clusterId, bootstrapId, appliedIndex, members, aliases, all);
   }
 
   /** Returns whether the member is a voter and the cluster still has exactly its initial voters. */
