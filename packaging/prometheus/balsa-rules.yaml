@@ -27,6 +27,56 @@ groups:
         annotations:
           summary: The store is full, or a client has raised an alarm, so writes are rejected.
           action: "Run 'balsa explain' for the cause and the remedy; see 'balsa faq the-store-is-full'."
+      # The next six rules have the thresholds of the critical alerts in etcd's mixin.
+      - alert: BalsaInsufficientMembers
+        expr: sum by (job) (up{job="balsa"}) < (count by (job) (up{job="balsa"}) + 1) / 2
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: Prometheus cannot reach a majority of the members.
+          action: "Run 'balsa explain' to see which members are missing."
+      - alert: BalsaMemberHasNoLeader
+        expr: etcd_server_has_leader == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The member at {{ $labels.instance }} has no leader, so its clients cannot write."
+          action: "Run 'balsa explain' on that member."
+      - alert: BalsaRequestsFail
+        expr: sum without (grpc_type, grpc_code) (rate(grpc_server_handled_total{job="balsa", grpc_code=~"Unknown|FailedPrecondition|ResourceExhausted|Internal|Unavailable|DataLoss|DeadlineExceeded"}[5m])) / sum without (grpc_type, grpc_code) (rate(grpc_server_handled_total{job="balsa"}[5m])) > 0.05
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the {{ $labels.grpc_method }} requests to {{ $labels.instance }} fail."
+          action: "Run 'balsa explain' on that member, and check its log for clients that reach a limit."
+      # Needs --metrics=extensive. Locks, elections and the administration service wait by design.
+      - alert: BalsaRequestsSlow
+        expr: histogram_quantile(0.99, rate(grpc_server_handling_seconds_bucket{job="balsa", grpc_service=~"etcdserverpb.*|balsa.Session", grpc_method!="Defragment", grpc_type="unary"}[5m])) > 0.15
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The slowest 1% of the {{ $labels.grpc_method }} requests to {{ $labels.instance }} take over {{ $value | humanizeDuration }}."
+          action: Check the members' disks, CPU usage and network.
+      - alert: BalsaDiskSlow
+        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 1
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The slowest 1% of the log syncs at {{ $labels.instance }} take over {{ $value | humanizeDuration }}."
+          action: "Check the disk and its other users; 'balsa doctor' measures its latency."
+      - alert: BalsaQuotaAlmostReached
+        expr: balsa_store_bytes > 0.95 * balsa_store_bytes_max
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The store at {{ $labels.instance }} has used over 95% of its quota, so writes are about to be rejected."
+          action: "Delete keys and then run 'etcdctl compact', or raise the quota; see 'balsa faq the-store-is-full'."
       - alert: BalsaMemberUnhealthy
         expr: balsa_unavailable == 1 or balsa_knows_leader == 0 or balsa_apply_paused == 1 or balsa_snapshot_failing == 1
         for: 2m

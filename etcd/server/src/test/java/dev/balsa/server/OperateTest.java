@@ -18,6 +18,8 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /** Tests the operational endpoints: metrics, health and members. */
@@ -78,6 +80,27 @@ class OperateTest {
         assertThat(names).as(file).isGreaterThan(10);
       }
     }
+  }
+
+  /** The critical alerts of etcd 3.7's contrib/mixin, each with the essence of its condition. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      textBlock =
+          """
+          etcdInsufficientMembers; sum by \\(job\\) \\(up.* < .*count by .*; 3m
+          etcdNoLeader; etcd_server_has_leader == 0; 1m
+          etcdHighNumberOfFailedGRPCRequests; .*grpc_server_handled_total.* > 0.05; 5m
+          etcdGRPCRequestsSlow; .*0.99.*grpc_server_handling_seconds_bucket.* > 0.15; 10m
+          etcdHighFsyncDurations; .*0.99.*etcd_disk_wal_fsync_duration_seconds_bucket.* > 1; 10m
+          etcdDatabaseQuotaLowSpace; balsa_store_bytes > 0.95 . balsa_store_bytes_max; 10m
+          """)
+  void whatPagesAnOperatorOfEtcdAlsoPagesHere(String alert, String condition, String duration)
+      throws IOException {
+    assertThat(Files.readString(Sources.root().resolve("packaging/prometheus/balsa-rules.yaml")))
+        .as(alert)
+        .containsPattern(
+            "expr: %s\\s+for: %s\\s+labels:\\s+severity: critical".formatted(condition, duration));
   }
 
   @Test
