@@ -119,6 +119,7 @@ public final class ImportCommand implements Callable<Integer> {
     NewMember member = target.member();
     EtcdImport.Result result = target.importStore(this::read, request);
     StoreView view = result.store().view();
+    long sizeBytes = request.keepsRevision() ? view.sizeBytes() : view.liveBytes();
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       out.println(
@@ -130,7 +131,7 @@ public final class ImportCommand implements Callable<Integer> {
               .number("compactRevision", view.compactRevision())
               .number("startRevisionMin", target.startRevisionMin())
               .number("hashKV", result.hashKv())
-              .number("sizeBytes", view.sizeBytes())
+              .number("sizeBytes", sizeBytes)
               .text("state", HexFormat.of().toHexDigits(view.stateHash()))
               .end());
     } else {
@@ -142,8 +143,7 @@ public final class ImportCommand implements Callable<Integer> {
           result.hashKv(),
           view.stateHash());
       out.printf(
-          "The data uses %s bytes of the store's quota (--quota-backend-bytes).%n",
-          view.sizeBytes());
+          "The data uses %s bytes of the store's quota (--quota-backend-bytes).%n", sizeBytes);
       out.println(target.next(member));
     }
     return ExitCode.DONE.number();

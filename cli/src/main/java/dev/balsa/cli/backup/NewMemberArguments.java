@@ -103,6 +103,9 @@ final class NewMemberArguments {
   /** The lowest revision at which the cluster can start, once the member has been created. */
   private long startRevisionMin;
 
+  /** The starting revision in words, once the member has been created. */
+  private String startRevisionText = "";
+
   /** Returns the new member, after checking that its directory is empty. */
   NewMember member() throws IOException {
     NewMember member = NewCluster.member(cluster(), number());
@@ -135,6 +138,11 @@ final class NewMemberArguments {
     Instant now = Instant.now();
     StartingPoint start = NewCluster.lowestStart(source, now);
     startRevisionMin = start.revision();
+    // The revision of a backup directory is not known until the members have replayed its log.
+    startRevisionText =
+        source instanceof NewCluster.Backup && revisionOffset != null
+            ? "the backup's revision plus " + revisionOffset + ", and the members will log that sum"
+            : "revision " + startRevisionMin + " or higher";
     start.warning(now).ifPresent(this::warn);
     if (revisionOffset != null) {
       warn(
@@ -246,11 +254,11 @@ final class NewMemberArguments {
 
   /** Returns a message that describes the operator's next step. */
   String next(NewMember member) {
-    return ("Unless other members are already running, the cluster will start at revision %s or"
-            + " higher. Check that no client has seen a higher one.%n"
+    return ("Unless other members are already running, the cluster will start at %s."
+            + " Check that no client has seen a higher one.%n"
             + "Member %s of %s is ready in %s.%s %s")
         .formatted(
-            startRevisionMin,
+            startRevisionText,
             member.member(),
             member.voters().size(),
             directory,

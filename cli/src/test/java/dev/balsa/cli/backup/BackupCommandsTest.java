@@ -142,9 +142,12 @@ class BackupCommandsTest {
       assertThat(Run.of("import", "--from", address, offset, "--data-dir", path("live")).err())
           .contains("watchers can miss writes");
     }
-    done("restore", path("backup"), offset, "--data-dir", path("restored"));
-    done("restore", path("backup"), "--salvage", offset, "--data-dir", path("salvaged"));
-    done("restore", path("backup"), "--revision-offset=0", "--data-dir", path("kept"));
+    assertThat(done("restore", path("backup"), offset, "--data-dir", path("restored")))
+        .contains("will start at the backup's revision plus 1000,");
+    assertThat(done("restore", path("backup"), "--salvage", offset, "--data-dir", path("salvaged")))
+        .contains("will start at revision 1002 ");
+    assertThat(done("restore", path("backup"), "--revision-offset=0", "--data-dir", path("kept")))
+        .contains("will start at the backup's revision plus 0,");
     assertThat(done("import", path("file"), offset, "--data-dir", path("imported")))
         .contains("will start at revision 1002 ");
     for (String name : List.of("live", "restored", "salvaged", "kept", "imported")) {
@@ -154,6 +157,32 @@ class BackupCommandsTest {
         assertThat(pair.get("modRevision").asLong())
             .as(name)
             .isEqualTo(name.equals("kept") ? 3 : 1003);
+      }
+    }
+  }
+
+  @Test
+  @SystemTest
+  void importPrintsTheSizeThatCountsTowardTheQuota() throws Exception {
+    try (Fixture member = Fixture.start(directory.resolve("data"))) {
+      member.run("set", "k", "only in the history");
+      member.run("set", "k", "current");
+      done("snapshot", "save", path("file"), "--endpoints=127.0.0.1:" + member.ports.get(1));
+    }
+    for (String offset : List.of("0", "1000")) {
+      MemberConfig cluster =
+          MemberConfig.at("127.0.0.1:" + Ports.reserve()).settings(InProcessMember.SETTINGS);
+      String out =
+          done(
+              "import",
+              path("file"),
+              "--revision-offset=" + offset,
+              "--data-dir=" + path(offset),
+              "--id=1",
+              "--members=1=" + cluster.member(1).address());
+      try (EmbeddedMember imported = cluster.directory(directory.resolve(offset)).start(1)) {
+        assertThat(imported.value("absent", String.class).get()).isNull();
+        assertThat(out).contains("uses " + imported.store().view().sizeBytes() + " bytes");
       }
     }
   }
