@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Balsa;
+import dev.balsa.codec.Codec;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.testing.CampaignPart;
@@ -64,6 +65,15 @@ class BalsaLockProviderTest {
   @AfterEach
   void restoreTheClock() {
     ClockProvider.setClock(Clock.systemUTC());
+  }
+
+  /** Applications with different releases share these entries, so never change this test. */
+  @Test
+  void aLockIsAnEntryOfTheMapNamedShedlock() {
+    var tokens = cluster.member(3).map("shedlock", Codec.utf8(), Codec.utf8());
+    assertThat(first.lock(new LockConfiguration(ClockProvider.now(), "né/w", MINUTE, ZERO)))
+        .isPresent();
+    assertThat(tokens.get("né/w")).hasSize(36);
   }
 
   @Test

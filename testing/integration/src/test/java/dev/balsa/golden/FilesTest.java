@@ -5,17 +5,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Entry;
 import dev.balsa.core.HardState;
+import dev.balsa.core.SnapshotMeta;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.kv.table.TableName;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.backup.LogBackup;
 import dev.balsa.log.backup.NewMember;
+import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.FencedDirectory;
+import dev.balsa.log.directory.FixedIds;
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.log.directory.StagedDirectory;
 import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.log.statefiles.FileList;
+import dev.balsa.log.statefiles.IncomingFiles;
+import dev.balsa.log.statefiles.ListedFile;
 import dev.balsa.node.Build;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -110,6 +117,55 @@ final class FilesTest {
                       .isEqualTo(
                           new DataDirectoryException.Problem.Fenced(
                               new FencedDirectory(cause, 2))));
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(LEVELS_AND_BUILDS)
+  void aReplacementKeepsItsIdAndTheIdsOfEtcd(int level, Build build) throws IOException {
+    Bootstrap bootstrap = new Bootstrap(7, List.of(1L, 2L), List.of(0xe7cd1L, 0xe7cd2L));
+    Path written = directory.resolve("new");
+    FixedIds.open(written, 6, bootstrap, build).close();
+    DataDirectory.setAside(written);
+    long id;
+    try (DataDirectory data = FixedIds.open(written, 6, bootstrap, build)) {
+      id = data.identity().memberId();
+    }
+    GoldenFile golden = new GoldenFile(level, "replaced-directory");
+    golden.assertDescribes(written);
+    Path old = golden.extractTo(directory.resolve("old"));
+    try (DataDirectory data = FixedIds.open(old, 6, Bootstrap.JOINING, build)) {
+      assertThat(data.identity().memberId()).isEqualTo(id).isNotEqualTo(1);
+      assertThat(data.bootstrap().aliases()).isEqualTo(bootstrap.aliases());
+      data.joined(7);
+      assertThat(data.deleteReplacedData()).hasSize(1);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(LEVELS_AND_BUILDS)
+  void anInterruptedTransferKeepsTheFilesThatHaveArrived(int level, Build build)
+      throws IOException {
+    byte[] content = {1, 2, 3};
+    CRC32C checksum = new CRC32C();
+    checksum.update(content);
+    ListedFile arrived = new ListedFile("arrived", content.length, (int) checksum.getValue());
+    ListedFile missing = new ListedFile("missing", 4, 5);
+    FileList offered = new FileList(List.of(arrived, missing));
+    SnapshotMeta meta = new SnapshotMeta(9, 2, Directories.configuration(level));
+    try (DataDirectory data = Directories.open(directory.resolve("new"), build);
+        SegmentedLog log = data.openLog(Directories.SETTINGS)) {
+      IncomingFiles incoming = log.snapshots().files().incoming();
+      incoming.select(meta, FileList.EMPTY, offered, (own, theirs) -> theirs);
+      incoming.write(arrived, content, 0, content.length);
+    }
+    GoldenFile golden = new GoldenFile(level, "interrupted-transfer");
+    golden.assertDescribes(directory.resolve("new"));
+    try (DataDirectory data = Directories.open(golden.extractTo(directory.resolve("old")), build);
+        SegmentedLog log = data.openLog(Directories.SETTINGS)) {
+      IncomingFiles incoming = log.snapshots().files().incoming();
+      assertThat(incoming.select(meta, FileList.EMPTY, offered, (own, theirs) -> theirs).missing())
+          .isEqualTo(new FileList(List.of(missing)));
     }
   }
 

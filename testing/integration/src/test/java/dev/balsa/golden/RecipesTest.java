@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The keys and values of the recipes. Clients with different versions of the library share them,
- * whatever the level of the cluster, so there is only one file.
+ * whatever the level of the cluster, so only the first level has these files.
  */
 final class RecipesTest {
   private static final GoldenFile GOLDEN = new GoldenFile(ClusterLevel.FIRST, "recipes");
@@ -73,17 +73,7 @@ final class RecipesTest {
       var _ = balsa.async(() -> balsa.barrier("waiting", 2).await());
       cluster.advance(Duration.ofSeconds(1));
 
-      Map<String, Bytes> pairs = new TreeMap<>();
-      for (KeyValue pair :
-          ((EmbeddedMember) balsa)
-              .store()
-              .range(RangeRequest.range(KeyRange.NO_END, KeyRange.NO_END))
-              .kvs()) {
-        pairs.put(
-            normalize(pair.key(), pair) + (pair.lease() == 0 ? "" : LEASED),
-            utf8(normalize(pair.value(), pair)));
-      }
-      GOLDEN.assertContainsExactly(pairs);
+      GOLDEN.assertContainsExactly(pairs(balsa));
     }
   }
 
@@ -114,6 +104,27 @@ final class RecipesTest {
   }
 
   @Test
+  void namespacesHaveTheRecordedPrefixes() throws IOException {
+    new GoldenFile(ClusterLevel.FIRST, "namespaces")
+        .assertContainsExactly(
+            new TreeMap<>(
+                Map.of(
+                    "key of a value", KeyLayout.inNamespace(NAME, KeyLayout.value("v")),
+                    "key of a lock", KeyLayout.inNamespace(NAME, KeyLayout.lock("l")))));
+  }
+
+  @Test
+  void writesTheRecordedRegistrationAndCandidateForEtcd() throws Exception {
+    try (TestCluster cluster = new TestCluster(1, 1)) {
+      Balsa balsa = cluster.member(1);
+      balsa.map(NAME, Long.class).register("registered", 1L);
+      balsa.etcdElection("/of/etcd").campaign("candidate").waitUntilLeader();
+      new GoldenFile(ClusterLevel.FIRST, "registration-and-etcd-election")
+          .assertContainsExactly(pairs(balsa));
+    }
+  }
+
+  @Test
   void everyRecipeHasASample() throws Exception {
     Set<String> keys = GOLDEN.read().keySet();
     for (Method layout : KeyLayout.class.getMethods()) {
@@ -129,6 +140,20 @@ final class RecipesTest {
         assertThat(keys).as(layout.getName()).anyMatch(key -> key.startsWith(prefix));
       }
     }
+  }
+
+  private static Map<String, Bytes> pairs(Balsa balsa) {
+    Map<String, Bytes> pairs = new TreeMap<>();
+    for (KeyValue pair :
+        ((EmbeddedMember) balsa)
+            .store()
+            .range(RangeRequest.range(KeyRange.NO_END, KeyRange.NO_END))
+            .kvs()) {
+      pairs.put(
+          normalize(pair.key(), pair) + (pair.lease() == 0 ? "" : LEASED),
+          utf8(normalize(pair.value(), pair)));
+    }
+    return pairs;
   }
 
   /** Replaces what depends on the run: the IDs of leases, a counter, a time and a revision. */
