@@ -90,6 +90,7 @@ public interface Balsa extends AutoCloseable {
 
   /** Finds a service provider, by its class name if a fat jar has lost the service file. */
   private static <T> Optional<T> provider(Class<T> service, String className) {
+    keepClassLoaderCollectable();
     Optional<T> listed = ServiceLoader.load(service, Balsa.class.getClassLoader()).findFirst();
     try {
       return listed.isPresent()
@@ -100,6 +101,17 @@ public interface Balsa extends AutoCloseable {
       return Optional.empty();
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("cannot create " + className, e);
+    }
+  }
+
+  /**
+   * Turns off Netty's events for the Flight Recorder if the application can be undeployed, unless
+   * it has chosen otherwise. Since 4.2.20, Netty registers a listener for them that the JDK keeps,
+   * and with it the class loader. Netty reads the property when it is first used.
+   */
+  private static void keepClassLoaderCollectable() {
+    if (!Objects.equals(Balsa.class.getClassLoader(), ClassLoader.getSystemClassLoader())) {
+      System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
     }
   }
 
