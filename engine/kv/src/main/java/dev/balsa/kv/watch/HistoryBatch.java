@@ -61,10 +61,11 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
   /**
    * The changes from sub-revision {@code offset} of {@code first} through {@code last}.
    *
-   * @param isReplay whether {@code first} is older than the watcher that reads it
+   * @param startsReplay whether {@code first} is older than the watcher that reads it, and that
+   *     watcher has not been sent any events
    */
   record Query(
-      History history, Filter filter, long first, int offset, long last, boolean isReplay) {}
+      History history, Filter filter, long first, int offset, long last, boolean startsReplay) {}
 
   HistoryBatch {
     changes = Collections.unmodifiableList(changes);
@@ -76,19 +77,23 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
 
   /** Reads until the end of the query, or until a limit is reached. May block. */
   static HistoryBatch read(Query query, WatchLimits limits) {
-    HistoryBatch found = scan(query, limits);
+    HistoryBatch found = scan(query, limits, query.startsReplay);
     return new HistoryBatch(
         query.filter.values.load(query.history, found.changes), found.lastRevision, found.offset);
   }
 
-  private static HistoryBatch scan(Query query, WatchLimits limits) {
+  /**
+   * Some programs expect a whole replay in one message, so its first batch may be large. If that is
+   * not enough, a large batch would only hold more memory while its client reads.
+   */
+  private static HistoryBatch scan(Query query, WatchLimits limits, boolean isLarge) {
     ChangeCursor all = query.history.from(query.first, query.offset);
     Filter filter = query.filter;
     List<Change> changes = new ArrayList<>();
     long revision = query.first;
     int ofEarlierRevisions = 0;
     long bytes = 0;
-    long bytesMax = (query.isReplay ? 4 : 2) * limits.batchBytesMax();
+    long bytesMax = (isLarge ? 4 : 2) * limits.batchBytesMax();
     int work = 0;
     int nextSkip = 0;
     for (Change change = all.next(); change != null; change = all.next()) {
@@ -98,17 +103,19 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
         if (query.offset > 0) {
           return new HistoryBatch(changes, query.first, 0);
         }
-        // Some programs expect a whole replay in one message, so it ends only at bytesMax.
         if (revision > query.last
-            || (!query.isReplay && bytes >= limits.batchBytesMax())
+            || (!isLarge && bytes >= limits.batchBytesMax())
             || work >= limits.batchChangesMax()) {
           return new HistoryBatch(changes, Math.min(query.last, revision - 1), 0);
         }
       }
       boolean wanted = filter.acceptsType(change) && filter.keys.contains(change.key());
       long size = wanted ? sizeBytes(change) : 0;
-      if (work >= 2 * limits.batchChangesMax()
-          || (wanted && bytes > 0 && bytes + size > bytesMax)) {
+      boolean overflows = wanted && bytes > 0 && bytes + size > bytesMax;
+      if (overflows && isLarge) {
+        return scan(query, limits, false);
+      }
+      if (overflows || work >= 2 * limits.batchChangesMax()) {
         return revision == query.first
             ? new HistoryBatch(changes, revision, change.sub())
             : new HistoryBatch(changes.subList(0, ofEarlierRevisions), revision - 1, 0);

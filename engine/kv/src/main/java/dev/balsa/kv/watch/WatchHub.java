@@ -255,7 +255,7 @@ public final class WatchHub {
       return;
     }
     long first = dispatched + 1;
-    Query query = query(Filter.ALL, first, 0, view.revision(), 0, /* isReplay= */ false);
+    Query query = query(Filter.ALL, first, 0, view.revision(), 0, /* startsReplay= */ false);
     if (query == null) {
       dispatched = compacted.startAfter(first, view.compactRevision()) - 1;
       marking = new Marking(null, first);
@@ -309,15 +309,20 @@ public final class WatchHub {
 
   /** Returns a query of the oldest suitable history, or null if {@code first} is compacted. */
   private @Nullable Query query(
-      Filter filter, long first, int offset, long last, long compactRevisionMin, boolean isReplay) {
+      Filter filter,
+      long first,
+      int offset,
+      long last,
+      long compactRevisionMin,
+      boolean startsReplay) {
     Retained old = compacted.find(first, compactRevisionMin);
     if (old != null) {
       return new Query(
-          old.history(), filter, first, offset, Math.min(last, old.revision()), isReplay);
+          old.history(), filter, first, offset, Math.min(last, old.revision()), startsReplay);
     }
     return first < view.compactRevision()
         ? null
-        : new Query(view.history(), filter, first, offset, last, isReplay);
+        : new Query(view.history(), filter, first, offset, last, startsReplay);
   }
 
   private void offer(Watcher watcher, List<Change> ofItsKeys, History history) {
@@ -403,7 +408,7 @@ public final class WatchHub {
             watcher.offset,
             readableRevision(watcher),
             watcher.compactRevision,
-            watcher.next <= watcher.createRevision);
+            !watcher.hasEvents && watcher.next <= watcher.createRevision);
     if (query == null) {
       remove(watcher);
       stream.sink.send(

@@ -5,9 +5,8 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
  * The limits of a {@link WatchHub}. A batch ends with the revision in which it reaches a limit. A
- * revision that exceeds twice a limit is read in parts. A batch that starts before its watcher was
- * created holds as many revisions as fit in four times {@code batchBytesMax}, and only a larger
- * revision is read in parts for its size.
+ * revision that exceeds twice a limit is read in parts. The first batch of a watcher that starts in
+ * the past ignores {@code batchBytesMax} if it then has at most four times that size.
  *
  * @param batchBytesMax the total size of changes at which a batch is complete; 1 to 2^30
  * @param batchChangesMax the number of changes read at which a batch is complete; 1 to 2^20

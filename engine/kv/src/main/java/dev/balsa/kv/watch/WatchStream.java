@@ -176,6 +176,7 @@ public final class WatchStream {
   }
 
   void send(Watcher watcher, Events events) {
+    watcher.hasEvents = true;
     List<Change> collected = parts == null && events.partial() ? new ArrayList<>() : parts;
     parts = events.partial() ? collected : null;
     current = events.partial() ? watcher : null;

@@ -53,6 +53,9 @@ final class Watcher {
 
   @Nullable Watcher after;
 
+  /** Whether any events have been passed to the sink. */
+  boolean hasEvents;
+
   Watcher(WatchStream stream, long id, WatchRequest request, StoreView view) {
     this.stream = stream;
     this.id = id;

@@ -77,12 +77,16 @@ class WatchHubTest implements WatchSink {
   }
 
   @Test
-  void replayedBatchReachesFourTimesTheByteLimit() {
+  void replayIsOneBatchOnlyIfItFitsInFourTimesTheByteLimit() {
     putBytes("a", 8000);
     putBytes("b", 8000);
+    watch(ALL, 2);
+    assertThat(sent()).containsExactly("created 0 at 3", "0: a2 b3");
+
+    stream.cancel(0);
     putBytes("c", 8000);
     watch(ALL, 2);
-    assertThat(sent()).containsExactly("created 0 at 4", "0: a2 b3", "0: c4");
+    assertThat(sent()).containsExactly("canceled 0", "created 1 at 4", "1: a2", "1: b3", "1: c4");
   }
 
   private void putBytes(String key, int length) {
