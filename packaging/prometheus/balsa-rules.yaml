@@ -37,7 +37,7 @@ groups:
           summary: Prometheus cannot reach a majority of the members.
           action: "Run 'balsa explain' to see which members are missing."
       - alert: BalsaMemberHasNoLeader
-        expr: etcd_server_has_leader == 0
+        expr: etcd_server_has_leader == 0 and on (job, instance) up{job="balsa"}
         for: 1m
         labels:
           severity: critical
@@ -62,7 +62,7 @@ groups:
           summary: "The slowest 1% of the {{ $labels.grpc_method }} requests to {{ $labels.instance }} take over {{ $value | humanizeDuration }}."
           action: Check the members' disks, CPU usage and network.
       - alert: BalsaDiskSlow
-        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 1
+        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 1 and on (job, instance) up{job="balsa"}
         for: 10m
         labels:
           severity: critical

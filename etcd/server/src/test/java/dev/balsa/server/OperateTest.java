@@ -100,7 +100,8 @@ class OperateTest {
     assertThat(Files.readString(Sources.root().resolve("packaging/prometheus/balsa-rules.yaml")))
         .as(alert)
         .containsPattern(
-            "expr: %s\\s+for: %s\\s+labels:\\s+severity: critical".formatted(condition, duration));
+            "expr: %s( and on .*)?\\s+for: %s\\s+labels:\\s+severity: critical"
+                .formatted(condition, duration));
   }
 
   @Test
