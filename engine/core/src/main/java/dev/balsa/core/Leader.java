@@ -234,6 +234,8 @@ final class Leader implements Role {
       return;
     }
     follower.recordResponse(state.nowNanos(), state.commitIndex(), response);
+    follower.recordDiskLatency(
+        response.diskMillis(), state.nowNanos(), state.timeouts().electionNanos());
     if (response.success()) {
       follower.setPriority(response.priority());
       if (follower.accepted(response.prevLogIndex(), response.matchIndex(), log.start().index())) {
@@ -298,7 +300,9 @@ final class Leader implements Role {
     if (!state.membership().isSoleVoter()) {
       if (state.nowNanos() - quorumCheckStartNanos() >= state.timeouts().electionNanos()) {
         // Its log is the longest, so it would often win again, and then fail for the same reason.
-        return stepDown(RarePath.LEADER_WITHOUT_MAJORITY).deferCampaign();
+        // If the others need its vote, however, waiting for them would only prolong the outage.
+        Follower follower = stepDown(RarePath.LEADER_WITHOUT_MAJORITY);
+        return followers.mayFormQuorum() ? follower.deferCampaign() : follower;
       }
       if (isWriteStalled() && followers.anyHasFasterDisk()) {
         return stepDown(RarePath.LEADER_DISK_HANGS);

@@ -48,6 +48,12 @@ final class Progress {
   private long resumedRound = -1;
 
   private long diskNanos;
+
+  /** The highest recent {@link #diskNanos}, and when it was reported. */
+  private long peakDiskNanos;
+
+  private long peakReportedNanos;
+
   private int priority;
   private long echoedRound;
   private long sentRound;
@@ -143,7 +149,6 @@ final class Progress {
     disconnected = false;
     contactNanos = nowNanos;
     diskFull = response.diskFull();
-    diskNanos = response.diskMillis() * Timeouts.NANOS_PER_MILLI;
     echoedRound = Math.max(echoedRound, response.round());
   }
 
@@ -169,6 +174,24 @@ final class Progress {
   /** Returns the last reported disk write latency. */
   long diskNanos() {
     return diskNanos;
+  }
+
+  void recordDiskLatency(int millis, long nowNanos, long halfLifeNanos) {
+    diskNanos = millis * Timeouts.NANOS_PER_MILLI;
+    if (diskNanos >= recentDiskNanos(nowNanos, halfLifeNanos)) {
+      peakDiskNanos = diskNanos;
+      peakReportedNanos = nowNanos;
+    }
+  }
+
+  /**
+   * Returns the last reported disk write latency, or a higher earlier one, halved for each
+   * half-life since its report. The last one alone would hide a stall as soon as it ends, because
+   * the response that waited for the stalled write has the latency from before it.
+   */
+  long recentDiskNanos(long nowNanos, long halfLifeNanos) {
+    long halvings = Math.min((nowNanos - peakReportedNanos) / halfLifeNanos, Long.SIZE - 1);
+    return Math.max(diskNanos, peakDiskNanos >> halvings);
   }
 
   boolean diskFull() {

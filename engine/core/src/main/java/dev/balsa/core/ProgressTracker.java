@@ -24,6 +24,9 @@ final class ProgressTracker {
   /** The factor by which a write latency must be lower to count as much faster. */
   private static final int MUCH_FASTER = 4;
 
+  /** The election timeouts without a response after which a follower is presumed to be down. */
+  private static final int DOWN_TIMEOUTS = 3;
+
   private final State state;
   private final List<Progress> all = new ArrayList<>();
   private final List<Departed> departed = new ArrayList<>();
@@ -206,7 +209,9 @@ final class ProgressTracker {
       if (state.configuration().votes(follower.member())
           && isResponsive(follower.member())
           && !follower.diskFull()
-          && MUCH_FASTER * follower.diskNanos() < own) {
+          && MUCH_FASTER
+                  * follower.recentDiskNanos(state.nowNanos(), state.timeouts().electionNanos())
+              < own) {
         return true;
       }
     }
@@ -224,6 +229,12 @@ final class ProgressTracker {
     ToLongFunction<Progress> space =
         each -> each.diskFull() || (quorumResponds && each.isUnresponsive(now, timeout)) ? 0 : 1;
     return reached(space, leaderHasSpace ? 1 : 0) == 1;
+  }
+
+  /** Returns whether the followers that were up recently form a quorum without this server. */
+  boolean mayFormQuorum() {
+    long downNanos = DOWN_TIMEOUTS * state.timeouts().electionNanos();
+    return reached(each -> each.isUnresponsive(state.nowNanos(), downNanos) ? 0 : 1, 0) == 1;
   }
 
   /** Returns the time of the last contact with a quorum. */

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests leadership and election timeouts when writes take longer than an election timeout. */
 class SlowDiskTest {
@@ -40,9 +42,35 @@ class SlowDiskTest {
   void slowLeaderStepsDownForMuchFasterDisk() {
     OneServer leader = OneServer.of(3).settled();
     leader.propose(1, "x");
-    write(leader, 1000, 260);
+    write(leader, 980, 249);
     assertThat(leader.raft().role()).isEqualTo(RoleName.LEADER);
-    leader.receive(response(2, 1, 249));
+    write(leader, 20, 249);
+    assertThat(leader.raft().role()).isEqualTo(RoleName.FOLLOWER);
+  }
+
+  /** The response that waited for the stalled write has the latency from before it. */
+  @ParameterizedTest
+  @ValueSource(ints = {220, 300, 1000, 60_000})
+  void leaderHasTwoMoreTimeoutsAfterAStallOfAllDisks(int stallMillis) {
+    OneServer leader = OneServer.of(3).settled();
+    leader.propose(1, "x");
+    for (int millis = 20; millis <= stallMillis; millis += 20) {
+      write(leader, 20, millis);
+    }
+    write(leader, 180, 1);
+    assertThat(leader.raft().role()).isEqualTo(RoleName.LEADER);
+    write(leader, 20, 1);
+    assertThat(leader.raft().role()).isEqualTo(RoleName.FOLLOWER);
+  }
+
+  @Test
+  void leaderWhoseDiskAloneHangsStepsDownAfterTwoTimeouts() {
+    OneServer leader = OneServer.of(3).settled();
+    write(leader, 20, 150);
+    leader.propose(1, "x");
+    write(leader, 180, 1);
+    assertThat(leader.raft().role()).isEqualTo(RoleName.LEADER);
+    write(leader, 20, 1);
     assertThat(leader.raft().role()).isEqualTo(RoleName.FOLLOWER);
   }
 

@@ -2,6 +2,7 @@ package dev.balsa.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.core.RoleName;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.driver.Availability;
@@ -22,11 +23,15 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members of a simulated cluster test themselves while one or all of them are sick. */
 @CampaignPart("models")
+@ParameterizedClass(name = "under load: {0}")
+@ValueSource(booleans = {false, true})
 class AvailabilityTest {
   private enum Sickness {
     ISOLATED,
@@ -42,6 +47,13 @@ class AvailabilityTest {
 
   /** The half timeouts for which each member's reads have not succeeded. */
   private final Map<Long, Integer> failingChecks = new HashMap<>();
+
+  /** Whether writes keep arriving, so that each check finds uncommitted entries. */
+  private final boolean isUnderLoad;
+
+  AvailabilityTest(boolean isUnderLoad) {
+    this.isUnderLoad = isUnderLoad;
+  }
 
   static LongStream seeds() {
     return Seeds.take(Effort.choose(2, 12, 2000));
@@ -186,6 +198,45 @@ class AvailabilityTest {
     }
   }
 
+  @ParameterizedTest
+  @MethodSource("seeds")
+  @FaultsTest
+  @QuickTest
+  void leaderDoesNotWaitForFollowersThatLackAMajority(long seed) {
+    Random random = new Random(new SeededRandom(seed).next());
+    Scenario cluster = start(seed, random.nextBoolean() ? 3 : 5);
+    long old = cluster.leader();
+    List<Long> others = cluster.others(old);
+    others.subList(0, others.size() / 2).forEach(cluster::kill);
+    run(cluster, 3);
+    cluster.isolate(old);
+    cluster.awaitExactly("the leader steps down", () -> !cluster.leads(old));
+
+    cluster.run(2); // the longest election timeout
+
+    assertThat(cluster.process(old).raft().role()).isEqualTo(RoleName.PRE_CANDIDATE);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  @FaultsTest
+  @QuickTest
+  void stallsOfAllDisksCauseNoElectionIfTheLeadersEndsLast(long seed) {
+    Random random = new Random(new SeededRandom(seed).next());
+    Scenario cluster = start(seed, random.nextBoolean() ? 3 : 5);
+    long leader = cluster.leader();
+    long term = cluster.term(leader);
+    for (int stall = 0; stall < 4; stall++) {
+      double timeouts = random.nextDouble(2, 6);
+      cluster.others(leader).forEach(member -> cluster.hangDisk(member, timeouts));
+      cluster.hangDisk(leader, timeouts + random.nextDouble(0.1, 1.5));
+      for (int check = 16 + random.nextInt(3); check > 0; check--) {
+        step(cluster, leader);
+      }
+      assertThat(cluster.term(cluster.leader())).isEqualTo(term);
+    }
+  }
+
   @Test
   void fullDiskIsFinalOnlyIfAMajorityIsFull() {
     Scenario cluster = start(Seeds.FIRST, 3);
@@ -283,6 +334,9 @@ class AvailabilityTest {
   private void step(Scenario cluster, long writer) {
     for (long member : cluster.others()) {
       if (cluster.isUp(member)) {
+        if (isUnderLoad) {
+          load(cluster, member);
+        }
         availability(cluster, member).check();
         failingChecks.merge(member, 1, Integer::sum);
         var _ = cluster.get(member, "key").thenRun(() -> failingChecks.put(member, 0));
@@ -291,6 +345,17 @@ class AvailabilityTest {
         var _ = cluster.put(member, "key", "");
       }
       cluster.run(0.5 / cluster.others().size());
+    }
+  }
+
+  /** Sends the leader a write, and stops while it is in a member's log but not yet committed. */
+  private static void load(Scenario cluster, long member) {
+    long lastIndex = cluster.lastIndex(member);
+    cluster.others().stream()
+        .filter(cluster::leads)
+        .forEach(leader -> cluster.propose(leader, "load", 1));
+    for (int i = 0; i < 20 && cluster.lastIndex(member) == lastIndex; i++) {
+      cluster.run(0.0005);
     }
   }
 
