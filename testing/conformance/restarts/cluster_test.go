@@ -137,10 +137,12 @@ func (c cluster) cutOff(t *testing.T, n *node) {
 // stallDisk blocks the syncs of a member until the test ends.
 func (cluster) stallDisk(t *testing.T, n *node) { t.Cleanup(n.blockSyncs(t)) }
 
-func (n *node) blockSyncs(t *testing.T) (release func()) {
+func (n *node) blockSyncs(t *testing.T) (release func()) { return n.delaySyncs(t, "600s") }
+
+func (n *node) delaySyncs(t *testing.T, delay string) (release func()) {
 	pid := strings.Fields(ip(t, "netns pids %s", n.Name))[0]
 	strace := exec.Command("strace", "-f", "-o", os.DevNull, "-p", pid,
-		"-e", "trace=fsync,fdatasync", "-e", "inject=fsync,fdatasync:delay_enter=600s")
+		"-e", "trace=fsync,fdatasync", "-e", "inject=fsync,fdatasync:delay_enter="+delay)
 	output, err := strace.StderrPipe()
 	must(t, err)
 	must(t, strace.Start())

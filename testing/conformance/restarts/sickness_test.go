@@ -28,6 +28,9 @@ const (
 	observation = 16 * time.Second // longer than a lease and the time to its first renewal
 	deadline    = 2 * time.Second  // of each request
 	largeValue  = 4 << 10
+
+	// Whether enough heartbeats are lost for an election is a matter of chance, so this recovery has a long tail.
+	lossyLeaderRecoveryMax = 12 * time.Second
 )
 
 // A sickness makes a member sick until the test ends. The observation begins when it returns.
@@ -69,6 +72,7 @@ var slowdowns = []slowdown{
 	}},
 	// A short queue drops packets. TCP then divides the link unevenly, so one follower can fall behind and fail reads: a known fault.
 	{"SlowLossyLinkOfLeader", true, func(c cluster, t *testing.T, n *node, client *clientv3.Client) { c.overloadLink(t, n, client, "20ms") }},
+	{"SlowSyncsOfAllDisks", true, cluster.writeToSlowDisks},
 	{"StallsOfAllDisks", true, func(c cluster, t *testing.T, n *node, client *clientv3.Client) {
 		c.stallRepeatedly(t, client, 6, 3*time.Second)
 		// Whether that costs the lease depends on when the client happens to reconnect.
@@ -263,6 +267,10 @@ func observe(t *testing.T, c cluster, s sickness, leader bool) {
 		if len(failures) > count/6 || (len(calms) > 1 && calms[len(calms)-1] <= calms[0]) {
 			t.Errorf("the failures do not become rarer")
 		}
+	} else if s.name == "PacketLoss" && leader {
+		if recovery > lossyLeaderRecoveryMax {
+			t.Errorf("a request failed after %v", recovery)
+		}
 	} else if recovery > recoveryMax {
 		t.Errorf("a request failed after %v", recovery)
 	}
@@ -362,6 +370,33 @@ func (c cluster) stallRepeatedly(t *testing.T, client *clientv3.Client, times in
 			release()
 		}
 		time.Sleep(100 * time.Millisecond)
+	}
+}
+
+// writeToSlowDisks delays every sync by 500 ms, and requires 200 writes of 3 KB a second to succeed within 5 s each.
+func (c cluster) writeToSlowDisks(t *testing.T, _ *node, client *clientv3.Client) {
+	for _, n := range c {
+		defer n.delaySyncs(t, "500ms")()
+	}
+	const count = 200 * 16
+	var failures atomic.Int64
+	var writes sync.WaitGroup
+	start := time.Now()
+	for i := range count {
+		time.Sleep(time.Until(start.Add(time.Duration(i) * time.Second / 200)))
+		writes.Go(func() {
+			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+			defer cancel()
+			key := fmt.Sprint("slow/", i%100) // a transaction, like an update of Kubernetes
+			update := client.Txn(ctx).If(clientv3.Compare(clientv3.ModRevision(key), ">", -1))
+			if _, err := update.Then(clientv3.OpPut(key, strings.Repeat("x", 3000))).Else(clientv3.OpGet(key)).Commit(); err != nil {
+				failures.Add(1)
+			}
+		})
+	}
+	writes.Wait()
+	if failures.Load() > 0 {
+		t.Errorf("%d of %d writes failed", failures.Load(), count)
 	}
 }
 

@@ -1,14 +1,19 @@
 package dev.balsa.node;
 
 /**
- * Live histograms of a node's operation durations since startup.
+ * Live measurements of a node's operation durations since startup.
  *
  * @param logSyncs the duration of each log write and sync
  * @param applies the duration of each turn in which the applier applied entries
+ * @param syncLatency the current latency of the log's disk
  */
-public record NodeTimings(DurationHistogram logSyncs, DurationHistogram applies) {
+public record NodeTimings(
+    DurationHistogram logSyncs, DurationHistogram applies, SyncLatency syncLatency) {
   /** Creates empty histograms with etcd's buckets, from 1 ms to 8 s. */
   public NodeTimings() {
-    this(DurationHistogram.doubling(1_000_000, 14), DurationHistogram.doubling(1_000_000, 14));
+    this(
+        DurationHistogram.doubling(1_000_000, 14),
+        DurationHistogram.doubling(1_000_000, 14),
+        new SyncLatency());
   }
 }

@@ -79,6 +79,16 @@ class BackpressureTest {
   }
 
   @Test
+  void windowGrowsWhenWritesAreFast() {
+    resume(start(WRITES, "KV/Txn", EXPENSIVE));
+    stale.member.inject(Fault.APPLIER_PAUSED);
+
+    start(WRITES, "KV/Txn", EXPENSIVE);
+
+    assertThat(unapplied()).isGreaterThan(4 * 4);
+  }
+
+  @Test
   void writesThatEndWhileWaitingAreNeverProposed() {
     List<DirectCall> expensive = start(WRITES, "KV/Txn", EXPENSIVE);
     expensive.getLast().expire();

@@ -8,6 +8,7 @@ import dev.balsa.core.Settings;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.node.Counter;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.PeerMessage;
@@ -148,8 +149,12 @@ final class LogWriter implements Agent {
       try {
         long startNanos = clock.nanos();
         log.sync();
-        observers.timings().logSyncs().record(clock.nanos() - startNanos);
+        long syncNanos = clock.nanos() - startNanos;
+        observers.timings().logSyncs().record(syncNanos);
+        long earlierBytes = observers.count(Counter.LOG_BYTES);
         acknowledge();
+        long bytes = observers.count(Counter.LOG_BYTES) - earlierBytes;
+        observers.timings().syncLatency().record(bytes, syncNanos);
       } catch (DiskFullException noSpace) {
         stuck = true;
       }

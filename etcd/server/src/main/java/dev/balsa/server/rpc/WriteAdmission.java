@@ -118,7 +118,8 @@ final class WriteAdmission {
         result.whenComplete((response, failure) -> {
           long elapsedNanos = clock.nanos() - startNanos;
           if (failure == null || elapsedNanos > targetNanos) { // a rejection shows no speed
-            window.adapt(load, elapsedNanos, targetNanos);
+            long syncNanos = member.node().timings().syncLatency().nanos();
+            window.adapt(load, elapsedNanos, syncNanos, targetNanos);
           }
           window.release(cost);
         });

@@ -47,6 +47,9 @@ public final class WriteWindow {
     }
   }
 
+  /** A write waits for the sync in progress and for its own. The third allows for variation. */
+  private static final int SYNCS_PER_WRITE = 3;
+
   private final long capacityMin;
   private final long capacityMax;
   private volatile long capacity;
@@ -82,9 +85,12 @@ public final class WriteWindow {
    *
    * @param load the cost in flight when the write started, including its own
    * @param elapsedNanos the time that the write took
+   * @param syncNanos the latency of the disk. It extends the target time, because a smaller window
+   *     would not shorten it
    */
-  void adapt(long load, long elapsedNanos, long targetNanos) {
-    double factor = Math.min(2, (double) targetNanos / Math.max(1, elapsedNanos));
+  void adapt(long load, long elapsedNanos, long syncNanos, long targetNanos) {
+    long allowedNanos = targetNanos + SYNCS_PER_WRITE * syncNanos;
+    double factor = Math.min(2, (double) allowedNanos / Math.max(1, elapsedNanos));
     capacity = Math.clamp((long) (load * factor), capacityMin, capacityMax);
   }
 

@@ -2,6 +2,7 @@ package dev.balsa.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.SyncLatency;
 import dev.balsa.server.rpc.WriteWindow.Write;
 import dev.balsa.testing.Seeds;
 import java.util.ArrayDeque;
@@ -140,7 +141,7 @@ class WriteWindowTest {
         Sent done = inFlight.remove();
         nowNanos = Math.max(nowNanos, done.endNanos);
         slowestNanos = Math.max(slowestNanos, nowNanos - done.startNanos);
-        window.adapt(done.load, nowNanos - done.startNanos, SECOND / 2);
+        window.adapt(done.load, nowNanos - done.startNanos, 0, SECOND / 2);
         window.release(done.cost);
       }
       return bytes;
@@ -171,6 +172,84 @@ class WriteWindowTest {
     link.run(30, slow);
     link.run(10, slow);
     assertThat(link.slowestNanos).as("after the link has slowed").isLessThan(slowestAllowed);
+  }
+
+  /** The bytes that complete in a minute, and the longest time that one write takes. */
+  private record Result(long bytes, long slowestNanos) {}
+
+  /**
+   * A link, and behind it a disk that syncs all writes that have arrived. A sync takes a latency
+   * that varies by a third, plus the time for its bytes. The rates are in bytes per second.
+   */
+  private record Disk(long latencyNanos, long diskRate, long linkRate, long cost) {
+    /** Keeps a window full, after one write has had the disk to itself. */
+    Result run(WriteWindow window, long seed) {
+      SplittableRandom random = new SplittableRandom(seed);
+      SyncLatency latency = new SyncLatency();
+      latency.record(cost, latencyNanos + cost * SECOND / diskRate);
+      Queue<Sent> sent = new ArrayDeque<>();
+      long nowNanos = 0;
+      long linkFreeNanos = 0;
+      long bytes = 0;
+      long slowestNanos = 0;
+      Queue<Sent> synced = new ArrayDeque<>();
+      while (nowNanos < 60 * SECOND) {
+        do {
+          Sent done = synced.poll();
+          if (done != null) {
+            window.adapt(done.load, nowNanos - done.startNanos, latency.nanos(), SECOND / 2);
+            window.release(cost);
+            slowestNanos = Math.max(slowestNanos, nowNanos - done.startNanos);
+            bytes += cost;
+          }
+          while (window.tryAcquire(cost)) {
+            linkFreeNanos = Math.max(linkFreeNanos, nowNanos) + cost * SECOND / linkRate;
+            sent.add(new Sent(cost, window.inFlight(), nowNanos, linkFreeNanos));
+          }
+        } while (!synced.isEmpty());
+        nowNanos = Math.max(nowNanos, sent.element().endNanos);
+        while (!sent.isEmpty() && sent.element().endNanos <= nowNanos) {
+          synced.add(sent.remove());
+        }
+        long size = synced.size() * cost;
+        long syncNanos =
+            (long) (latencyNanos * random.nextDouble(2.0 / 3, 4.0 / 3)) + size * SECOND / diskRate;
+        latency.record(size, syncNanos);
+        nowNanos += syncNanos;
+      }
+      return new Result(bytes, slowestNanos);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void latencyOfTheDiskDoesNotShrinkTheWindow(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    long latencyNanos = random.nextLong(SECOND / 5, 3 * SECOND / 2);
+    Disk disk = new Disk(latencyNanos, 500_000_000, 100_000_000, random.nextLong(3_000, 60_000));
+
+    assertThat(disk.run(new WriteWindow(CAPACITY_MIN, CAPACITY_MAX), seed).bytes)
+        .isGreaterThan(disk.run(new WriteWindow(CAPACITY_MAX), seed).bytes * 3 / 4);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void narrowDiskOrLinkKeepsTheWindowSmall(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    long latencyNanos = random.nextLong(1, random.nextBoolean() ? 20 : 300) * 1_000_000;
+    long narrow = random.nextLong(200_000, 800_000);
+    long wide = 100_000_000;
+    long cost = random.nextLong(3_000, 100_000);
+    for (Disk disk :
+        List.of(
+            new Disk(latencyNanos, narrow, wide, cost),
+            new Disk(latencyNanos, wide, narrow, cost))) {
+      long smallest = disk.run(new WriteWindow(CAPACITY_MIN), seed).slowestNanos;
+
+      assertThat(disk.run(new WriteWindow(CAPACITY_MIN, CAPACITY_MAX), seed).slowestNanos)
+          .as("%s", disk)
+          .isLessThan(smallest + SECOND / 2 + 4 * latencyNanos);
+    }
   }
 
   @Test
