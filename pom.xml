@@ -99,7 +99,8 @@
     <version.checkstyle>14.5.0</version.checkstyle>
     <version.errorprone>2.50.0</version.errorprone>
     <version.google-java-format>2.0.0</version.google-java-format>
-    <version.grpc>1.86.0</version.grpc>
+    <!-- gRPC 1.86 needs a class that the Netty of Spring Boot 3.5 lacks. Its calls then hang. -->
+    <version.grpc>1.85.1</version.grpc>
     <!-- The versions whose names mention Spring Boot are those that it manages. Only tests use them. -->
     <version.grpc-spring-boot-4>1.84.1</version.grpc-spring-boot-4>
     <!-- Without this, the older version that protobuf-java-util asks for would win. -->

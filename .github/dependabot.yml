@@ -8,6 +8,9 @@ updates:
       # Jackson 3.2 needs newer annotations than Spring Boot 3.5 manages.
       - dependency-name: 'tools.jackson.core:*'
         update-types: ['version-update:semver-minor']
+      # gRPC 1.86 does not work with the Netty of Spring Boot 3.5.
+      - dependency-name: 'io.grpc:*'
+        versions: ['>= 1.86']
       # The Spring modules are compiled against Spring Boot 3.5 so that one artifact serves 3.5 and 4.
       - dependency-name: 'org.springframework.*'
         update-types: ['version-update:semver-major']
