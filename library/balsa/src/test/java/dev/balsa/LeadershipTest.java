@@ -38,7 +38,7 @@ class LeadershipTest {
 
   @AfterEach
   void close() {
-    leadership.callbacks().close();
+    leadership.callbacks().close(RealThreads.INSTANCE.nanos());
   }
 
   private void listen() {
@@ -115,7 +115,7 @@ class LeadershipTest {
     release.countDown();
     assertThat(next()).isEqualTo("follower 1");
     assertThat(next()).isEqualTo("leader 5");
-    leadership.callbacks().close();
+    leadership.callbacks().close(RealThreads.INSTANCE.nanos());
     assertThat(next()).isEqualTo("follower 5");
     assertThat(calls).isEmpty();
   }
@@ -153,7 +153,7 @@ class LeadershipTest {
     assertThat(leadership.callbacks().await(Await.TIMEOUT)).isTrue();
     listen();
     assertThat(next()).isEqualTo("leader 1");
-    leadership.callbacks().close();
+    leadership.callbacks().close(RealThreads.INSTANCE.nanos());
     assertThat(next()).isEqualTo("follower 1");
     assertThat(calls).isEmpty();
   }
@@ -190,7 +190,7 @@ class LeadershipTest {
     becomes(RoleName.LEADER, 1);
     applies(1);
     await(entered);
-    leadership.callbacks().close();
+    leadership.callbacks().close(RealThreads.INSTANCE.nanos());
     assertThat(interrupted.await(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
   }
 

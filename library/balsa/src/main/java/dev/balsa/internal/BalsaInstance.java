@@ -284,7 +284,8 @@ public abstract class BalsaInstance implements Balsa {
   public <R extends @Nullable Object> CompletableFuture<R> async(Callable<R> call) {
     RetriedCode.check();
     AsyncCall<R> created =
-        AsyncCall.create(requests.threads(), Objects.requireNonNull(call, "call"));
+        AsyncCall.create(
+            requests.threads(), Objects.requireNonNull(call, "call"), closeStarted::get);
     asyncCalls.add(created);
     var unused = created.finished().thenRun(() -> asyncCalls.remove(created));
     boolean isStopped = rejectsAsyncCalls || requests.backend().stopped().isDone();

@@ -65,6 +65,32 @@ interface ShutdownContract extends Deployment {
   }
 
   @Test
+  default void terminatedIsDoneAfterCloseWhichRunsNoDependentAction() throws Exception {
+    Balsa closing = newInstanceAndObserver().getFirst();
+    CompletableFuture<?> terminated = closing.terminated();
+    CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
+    List<CompletableFuture<Thread>> actions = new ArrayList<>();
+    for (int i = 0; i < 8; i++) {
+      CompletableFuture<Thread> action = new CompletableFuture<>();
+      actions.add(action);
+      var _ =
+          terminated.thenRun(() -> {
+            action.complete(Thread.currentThread());
+            closing.close();
+            mayReturn.join();
+          });
+    }
+
+    closing.close();
+
+    assertThat(closing.terminated()).isCompleted();
+    for (CompletableFuture<Thread> action : actions) {
+      assertThat(Await.result(action)).isNotEqualTo(Thread.currentThread());
+    }
+    mayReturn.complete(true);
+  }
+
+  @Test
   default void concurrentClosesKeepALeadershipThatIsInUseAndAllWait() throws Exception {
     List<Balsa> instances = newInstanceAndObserver();
     Balsa closing = instances.getFirst();

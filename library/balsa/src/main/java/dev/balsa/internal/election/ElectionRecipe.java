@@ -42,6 +42,9 @@ public final class ElectionRecipe implements LeaderElection, RecipeContext.Parti
   /** The pause after a failure of onLeader, or one that an operator must correct. */
   private static final Duration RETRY = Duration.ofSeconds(1);
 
+  /** How long the callbacks may delay the next leader after a resignation without a warning. */
+  private static final Duration HANDOVER_WARNING_DELAY = Duration.ofSeconds(5);
+
   private final RecipeContext context;
   private final Bytes prefix;
   private final LeaderCallbacks callbacks;
@@ -67,7 +70,7 @@ public final class ElectionRecipe implements LeaderElection, RecipeContext.Parti
   private volatile boolean isClosed;
   private volatile boolean isLeftToExpire;
 
-  /** The failure that closed this participant, or null. */
+  /** The failure or the closing of the instance that closed this participant, or null. */
   private volatile @Nullable Exception closeCause;
 
   public ElectionRecipe(RecipeContext context, Bytes prefix) {
@@ -137,7 +140,8 @@ public final class ElectionRecipe implements LeaderElection, RecipeContext.Parti
       try {
         listener.lead(context.report(Objects.requireNonNull(leadership)));
       } catch (Throwable thrown) {
-        if (thrown instanceof InterruptedException && callbacks.term() != token) {
+        if ((callbacks.term() != token || context.lease().isClosing())
+            && Callback.isInterruptOrRejection(thrown)) {
           return; // This is how the work of a leader normally ends.
         }
         context.threads().onThrown(thrown);
@@ -255,9 +259,25 @@ public final class ElectionRecipe implements LeaderElection, RecipeContext.Parti
   @Override
   public void resign() {
     RetriedCode.check();
+    long token = callbacks.term();
     callbacks.leads(0);
     interruptOnLeaderUnlessCaller();
     changed.raise();
+    if (token != 0) {
+      context.threads().schedule(HANDOVER_WARNING_DELAY, () -> warnIfStillHeld(token));
+    }
+  }
+
+  private void warnIfStillHeld(long token) {
+    LeasedKey own = Objects.requireNonNull(leadership);
+    if (own.token() == token && own.isValid()) {
+      LOGGER.log(
+          System.Logger.Level.WARNING,
+          "no candidate can lead "
+              + this
+              + " until the onLeader and onFollower of the resigned"
+              + " leader have returned. Make onLeader end when it is interrupted");
+    }
   }
 
   private void interruptOnLeaderUnlessCaller() {
@@ -275,17 +295,17 @@ public final class ElectionRecipe implements LeaderElection, RecipeContext.Parti
     }
     leave();
     interruptOnLeaderUnlessCaller();
-    awaitCallbacks();
+    awaitCallbacks(context.threads().nanos());
+    observers.awaitFinished();
     lossActions.close();
   }
 
-  private void awaitCallbacks() {
-    callbacks.close();
+  private void awaitCallbacks(long startNanos) {
+    callbacks.close(startNanos);
     LeasedKey own = candidacy;
     if (own != null && callbacks.followerNotified().isDone() && !isLeftToExpire) {
       own.abandon();
     }
-    observers.awaitFinished();
   }
 
   /** Closes this participant without waiting for its callbacks. */
@@ -308,6 +328,7 @@ public final class ElectionRecipe implements LeaderElection, RecipeContext.Parti
   public void onInstanceClosing() {
     synchronized (this) {
       isLeftToExpire = !isClosed && callbacks.term() != 0 && !callbacks.reportsEndOfWork();
+      closeCause = new RejectedException(RejectedException.Reason.CLOSED, "Balsa is closing");
       isClosed = true;
     }
     leave();
@@ -315,8 +336,8 @@ public final class ElectionRecipe implements LeaderElection, RecipeContext.Parti
   }
 
   @Override
-  public void closeWithInstance() {
-    awaitCallbacks();
+  public void closeWithInstance(long startNanos) {
+    awaitCallbacks(startNanos); // The instance waits for the observers with its other listeners.
     LeasedKey own = candidacy;
     if (own != null && isLeftToExpire && own.isValid()) {
       LOGGER.log(

@@ -43,8 +43,12 @@ public final class RecipeContext {
      */
     void onInstanceClosing();
 
-    /** Called afterward to wait for that code, while the cluster can still be reached. */
-    void closeWithInstance();
+    /**
+     * Called afterward to wait for that code, while the cluster can still be reached.
+     *
+     * @param startNanos the start of the wait that all participants share
+     */
+    void closeWithInstance(long startNanos);
 
     /** Called when the instance has stopped. Must not block. */
     void onInstanceStopped();
@@ -203,7 +207,7 @@ public final class RecipeContext {
     List.copyOf(elections).forEach(Participant::onInstanceStopped);
   }
 
-  /** Stops granting holds, and then tells elections and listeners to stop. Never waits. */
+  /** Ends the listeners, stops granting holds, and then tells elections to stop. Never waits. */
   public void beginClose() {
     List<KeyCache> open;
     synchronized (this) {
@@ -213,15 +217,17 @@ public final class RecipeContext {
     deletions =
         CompletableFuture.allOf(
             open.stream().map(KeyCache::onInstanceClosing).toArray(CompletableFuture<?>[]::new));
+    // A listener that has ended does not report the rejection of its pending acquisition.
+    requests.listeners().end(null);
     lease.beginClose();
     closingElections = List.copyOf(elections);
     closingElections.forEach(Participant::onInstanceClosing);
-    requests.listeners().end(null);
   }
 
   /** Waits for what {@link #beginClose} has told to stop, and for the holds that remain. */
   public void close() {
-    closingElections.forEach(Participant::closeWithInstance);
+    long startNanos = threads().nanos();
+    closingElections.forEach(each -> each.closeWithInstance(startNanos));
     requests.listeners().awaitFinished();
     Deadline.after(threads(), DELETIONS_WAIT).awaitUninterruptibly(deletions);
     lease.close();

@@ -173,6 +173,10 @@ public final class SharedLease {
     }
   }
 
+  public boolean isClosing() {
+    return closeDeadline != null;
+  }
+
   public boolean isStopped() {
     return isStopped;
   }

@@ -25,6 +25,7 @@ import dev.balsa.internal.running.RunningMember;
 import dev.balsa.internal.schema.SchemaAnnouncer;
 import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.Callback;
 import dev.balsa.internal.threads.LeaderCallbacks;
 import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.internal.threads.RetriedCode;
@@ -56,7 +57,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -74,7 +75,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   private final LocalBackend backend;
   private final MembershipChanges changes;
   private final RequestObservers observers;
-  private final Termination terminated = new Termination(requests.threads(), Runnable::run);
+  private final Termination terminated = new Termination(requests.threads(), this::runOnNewThread);
 
   private EmbeddedMember(
       MemberConfig cluster,
@@ -197,7 +198,6 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
    */
   private void watch() {
     CompletableFuture<@Nullable Void> fenced = member.fenced();
-    Executor ownThread = task -> member.threads().start("balsa-termination", task);
     var unused =
         CompletableFuture.allOf(
             fenced.whenCompleteAsync(
@@ -205,7 +205,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
                   member.threads().start("balsa-close", this::close);
                   terminated.completeExceptionally(rejected);
                 },
-                ownThread),
+                this::runOnNewThread),
             member
                 .node()
                 .terminated()
@@ -230,7 +230,11 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
                         terminated.completeExceptionally(explainStop(failure));
                       }
                     },
-                    ownThread));
+                    this::runOnNewThread));
+  }
+
+  private void runOnNewThread(Runnable task) {
+    member.threads().start("balsa-termination", task);
   }
 
   /** Reports an old build in the same way, whether it is detected at startup or later. */
@@ -271,7 +275,16 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   public Subscription onRaftLeader(LongConsumer callback) {
     RetriedCode.check();
     Objects.requireNonNull(callback, "callback");
-    return leadership.onLeader(term -> callback.accept(recipes.report(term)));
+    return leadership.onLeader(term -> {
+      try {
+        callback.accept(recipes.report(term));
+      } catch (RuntimeException thrown) {
+        // Closing rejects an acquisition before it stops these callbacks.
+        if (!recipes.lease().isClosing() || !Callback.isInterruptOrRejection(thrown)) {
+          throw thrown;
+        }
+      }
+    });
   }
 
   @Override
@@ -473,7 +486,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
 
   @Override
   protected void closeCallbacks() {
-    leadership.close();
+    leadership.close(member.threads().nanos());
   }
 
   @Override
@@ -481,5 +494,9 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
     backend.close();
     member.close();
     observers.stop();
+    // The thread that reports a stop may not have run yet.
+    if (member.node().terminated().state() == Future.State.SUCCESS && !member.fenced().isDone()) {
+      terminated.complete(null);
+    }
   }
 }

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a blocking call on its own thread, and interrupts it when its result is not wanted. */
@@ -25,6 +26,7 @@ public final class AsyncCall<T extends @Nullable Object> {
 
   private final ApplicationThreads threads;
   private final Callable<T> call;
+  private final BooleanSupplier isClosing;
   private final ApplicationFuture<T> future;
 
   /** The handles that the call has created. It may run forever, so they are held weakly. */
@@ -38,16 +40,17 @@ public final class AsyncCall<T extends @Nullable Object> {
   /** The thread while it is in the call. Guarded by this. */
   private @Nullable Thread runner;
 
-  private AsyncCall(ApplicationThreads threads, Callable<T> call) {
+  private AsyncCall(ApplicationThreads threads, Callable<T> call, BooleanSupplier isClosing) {
     this.threads = threads;
     this.call = call;
+    this.isClosing = isClosing;
     this.future = threads.future();
   }
 
-  /** Creates a call that has not started. */
+  /** Creates a call that has not started, given whether its instance has begun to close. */
   public static <T extends @Nullable Object> AsyncCall<T> create(
-      ApplicationThreads threads, Callable<T> call) {
-    AsyncCall<T> created = new AsyncCall<>(threads, call);
+      ApplicationThreads threads, Callable<T> call, BooleanSupplier isClosing) {
+    AsyncCall<T> created = new AsyncCall<>(threads, call, isClosing);
     ApplicationFuture<T> future = created.future;
     var unused =
         future.unobserved(() -> future.whenComplete((result, failure) -> created.interrupt()));
@@ -123,8 +126,9 @@ public final class AsyncCall<T extends @Nullable Object> {
       result = call.call();
     } catch (Throwable thrown) {
       threads.onThrown(thrown);
+      boolean isCausedByClose = isClosing.getAsBoolean() && Callback.isInterruptOrRejection(thrown);
       end();
-      fail(thrown);
+      fail(thrown, isCausedByClose);
       return;
     }
     end();
@@ -135,14 +139,14 @@ public final class AsyncCall<T extends @Nullable Object> {
     }
   }
 
-  private void fail(Throwable thrown) {
+  private void fail(Throwable thrown, boolean isCausedByClose) {
     boolean isInterrupt = thrown instanceof InterruptedException;
     boolean isExpected =
         (isStopped || future.isDone()) && (isInterrupt || thrown instanceof BalsaException);
     future.noteDependents();
     boolean isDelivered =
         future.completeExceptionally(isStopped && isInterrupt ? closed(thrown) : thrown);
-    if (!isExpected) {
+    if (!isExpected && !isCausedByClose) {
       threads.schedule(
           OBSERVATION_DELAY,
           () -> {

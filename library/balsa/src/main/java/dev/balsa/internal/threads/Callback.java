@@ -1,6 +1,7 @@
 package dev.balsa.internal.threads;
 
 import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RequestFailedException;
 import dev.balsa.recipes.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 public final class Callback<L> implements Subscription {
   /** How long closing waits for running callbacks. */
   static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
+
+  /** The causes of an exception can form a cycle. */
+  private static final int CAUSES_MAX = 16;
 
   private static final ThreadLocal<Callback<?>> CURRENT = new ThreadLocal<>();
 
@@ -45,7 +50,25 @@ public final class Callback<L> implements Subscription {
     AsyncCall.onCreated(this);
   }
 
-  /** Passes the listener to the call on this thread, unless this callback has ended. */
+  /**
+   * Returns whether an exception or one of its causes is of a kind that closing causes in the
+   * application's code. An interrupted request keeps the interrupt status of its thread.
+   */
+  public static boolean isInterruptOrRejection(Throwable thrown) {
+    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+        .limit(CAUSES_MAX)
+        .anyMatch(each ->
+            each instanceof InterruptedException
+                || (each instanceof RequestFailedException
+                    && Thread.currentThread().isInterrupted())
+                || (each instanceof RejectedException rejected
+                    && rejected.reason() == RejectedException.Reason.CLOSED));
+  }
+
+  /**
+   * Passes the listener to the call on this thread, unless this callback has ended. Rethrows what
+   * the call throws, unless that only results from the end of this callback.
+   */
   public void invoke(Consumer<L> call) {
     L current;
     synchronized (this) {
@@ -61,7 +84,9 @@ public final class Callback<L> implements Subscription {
       call.accept(current);
     } catch (Throwable failure) {
       threads.onThrown(failure);
-      throw failure;
+      if (!hasEnded() || !isInterruptOrRejection(failure)) {
+        throw failure;
+      }
     } finally {
       CURRENT.set(outer);
       synchronized (this) {

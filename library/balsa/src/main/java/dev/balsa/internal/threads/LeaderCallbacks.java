@@ -231,13 +231,16 @@ public final class LeaderCallbacks {
   /**
    * Calls {@link #stop}, and waits a bounded time for the callbacks, unless one is the caller. If
    * onLeader is then still running, interrupts it and waits once more.
+   *
+   * @param startNanos the time from which the waits count, so that several can share them
    */
-  public void close() {
+  public void close(long startNanos) {
     stop(null);
     if (!isCallbackThread()) {
-      Deadline.after(threads, Callback.CLOSE_WAIT).awaitUninterruptibly(ended);
+      long waitNanos = Callback.CLOSE_WAIT.toNanos();
+      new Deadline(threads, startNanos, waitNanos).awaitUninterruptibly(ended);
       if (interruptOnLeader()) {
-        Deadline.after(threads, Callback.CLOSE_WAIT).awaitUninterruptibly(ended);
+        new Deadline(threads, startNanos, 2 * waitNanos).awaitUninterruptibly(ended);
       }
     }
   }
@@ -381,9 +384,11 @@ public final class LeaderCallbacks {
     }
   }
 
-  private static void log(long term, Throwable thrown) {
+  private void log(long term, Throwable thrown) {
     LOGGER.log(
-        System.Logger.Level.WARNING,
+        closed && Callback.isInterruptOrRejection(thrown)
+            ? System.Logger.Level.DEBUG
+            : System.Logger.Level.WARNING,
         "a leadership callback threw an exception for the term or token " + term,
         thrown);
   }

@@ -30,7 +30,8 @@ class AsyncCallTest {
                     () -> {
                       mayFail.join();
                       throw new IOException(name);
-                    })
+                    },
+                    () -> false)
                 .start();
     try {
       CompletableFuture<?> unused =

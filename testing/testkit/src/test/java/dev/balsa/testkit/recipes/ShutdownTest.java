@@ -6,18 +6,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.BalsaMember;
 import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.threads.Callback;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
+import java.util.logging.Filter;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Closing a member or an election never releases anything that is still in use. */
 @BalsaTest
@@ -42,6 +51,13 @@ class ShutdownTest {
     }
   }
 
+  /** The loggers of callbacks, asynchronous calls and elections. */
+  private static final List<Logger> LOGGERS =
+      List.of(
+          Logger.getLogger(Callback.class.getPackageName()),
+          Logger.getLogger(LeaderElection.class.getPackageName()));
+
+  private final List<String> warnings = new CopyOnWriteArrayList<>();
   private TestCluster cluster;
   private int closingId;
   private BalsaMember closing;
@@ -54,6 +70,16 @@ class ShutdownTest {
     closing = cluster.member(closingId);
     other = cluster.member(cluster.leader());
     other.queue("q", String.class).put("a");
+    Filter recorder =
+        line ->
+            line.getLevel() != Level.WARNING
+                || warnings.add(line.getMessage() + ": " + line.getThrown());
+    LOGGERS.forEach(logger -> logger.setFilter(recorder));
+  }
+
+  @AfterEach
+  void stopRecording() {
+    LOGGERS.forEach(logger -> logger.setFilter(null));
   }
 
   private CompletableFuture<Hold> waiter(BalsaMember member, Recipe recipe) {
@@ -153,6 +179,138 @@ class ShutdownTest {
     other.latch("stopped", 1).countDown();
     assertThat(next).succeedsWithin(ofMillis(200));
     assertThat(left).succeedsWithin(ofSeconds(1));
+  }
+
+  @Test
+  void stuckElectionsShareOneWaitAndKeepTheirLeaderships() throws Exception {
+    var stopped = other.async(() -> other.latch("stopped", 1).await(ofSeconds(600)));
+    List<String> names = IntStream.range(0, 20).mapToObj(i -> "e" + i).toList();
+    for (String name : names) {
+      LeaderElection election = closing.election(name);
+      election.onLeader(hold -> stopped.join());
+      election.campaign().waitUntilLeader();
+    }
+    cluster.advance(ofMillis(100));
+
+    assertThat(closeInBackground()).as("a lease TTL").succeedsWithin(ofSeconds(11));
+
+    assertThat(names).allMatch(name -> other.election(name).leader().isPresent());
+    other.latch("stopped", 1).countDown();
+  }
+
+  /** A call of the application that waits until closing interrupts or rejects it. */
+  enum Wait {
+    LOCK,
+    UNINTERRUPTIBLE_LOCK,
+    LEADERSHIP,
+    WRITES,
+    WRAPPED_SLEEP;
+
+    void run(BalsaMember member) {
+      try {
+        switch (this) {
+          case LOCK -> member.lock("l").acquire();
+          case UNINTERRUPTIBLE_LOCK -> member.lock("l").lock();
+          case LEADERSHIP -> member.election("taken").campaign().waitUntilLeader();
+          case WRITES -> {
+            while (true) {
+              member.counter("c").addAndGet(1);
+            }
+          }
+          case WRAPPED_SLEEP -> member.sleep(ofSeconds(60));
+        }
+      } catch (InterruptedException e) {
+        throw new IllegalStateException(e);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void callThatClosingEndsLogsNoWarning(Wait wait) throws Exception {
+    Recipe.LOCK.acquire(other);
+    other.election("taken").campaign().waitUntilLeader();
+    var unused = closing.runAsync(() -> wait.run(closing));
+    LeaderElection election = closing.election("e");
+    election.onLeader(hold -> wait.run(closing));
+    election.onFollower(token -> Wait.LOCK.run(closing));
+    election.campaign();
+    if (wait != Wait.WRAPPED_SLEEP) { // Closing does not interrupt listeners.
+      closing.map("m", String.class).listen(change -> wait.run(closing));
+      other.map("m", String.class).put("k", "v");
+    }
+    cluster.advance(ofMillis(100));
+
+    closeSlowly(closing, other);
+
+    assertThat(warnings).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void soDoesOneInOnRaftLeader(Wait wait) throws Exception {
+    Recipe.LOCK.acquire(closing);
+    closing.election("taken").campaign().waitUntilLeader();
+    other.onRaftLeader(term -> wait.run(other));
+    cluster.advance(ofMillis(100));
+
+    closeSlowly(other, closing);
+
+    assertThat(warnings).isEmpty();
+  }
+
+  /** Outlasts the delay of a warning, which would otherwise end with the simulated process. */
+  private void closeSlowly(BalsaMember member, BalsaMember caller) throws InterruptedException {
+    Hold kept = Recipe.SEMAPHORE.acquire(member);
+    CompletableFuture<?> closed = caller.runAsync(member::close);
+    cluster.advance(ofSeconds(3));
+    kept.close();
+    closed.join();
+  }
+
+  @Test
+  void memberHasTerminatedWhenCloseReturns() {
+    closing.close();
+
+    assertThat(closing.terminated().isDone()).isTrue();
+  }
+
+  @Test
+  void otherFailuresAreStillLogged() throws Exception {
+    var unused =
+        closing.runAsync(() -> {
+          try {
+            closing.sleep(ofSeconds(60));
+          } catch (InterruptedException closingHasBegun) {
+            throw new IllegalStateException("cleanup failed");
+          }
+        });
+    cluster.advance(ofMillis(100));
+    closeSlowly(closing, other);
+    var unusedToo = other.runAsync(() -> closing.counter("c").addAndGet(1));
+    cluster.advance(ofSeconds(3));
+
+    assertThat(warnings)
+        .satisfiesExactly(
+            first -> assertThat(first).contains("cleanup failed"),
+            second -> assertThat(second).contains("RejectedException"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void leaderThatIgnoresResignIsLoggedOnce(boolean ignores) throws Exception {
+    var stopped = other.async(() -> other.latch("stopped", 1).await(ofSeconds(ignores ? 60 : 2)));
+    LeaderElection election = closing.election("e");
+    election.onLeader(hold -> stopped.join());
+    election.campaign().waitUntilLeader();
+    cluster.advance(ofMillis(100));
+
+    election.resign();
+    election.resign();
+    cluster.advance(ofSeconds(30));
+
+    assertThat(warnings).hasSize(ignores ? 1 : 0).allMatch(each -> each.contains("resigned"));
+    other.latch("stopped", 1).countDown();
   }
 
   private CompletableFuture<Long> successor() {
