@@ -80,7 +80,12 @@ final class Scheduler {
 
     LeaderElection election = balsa.election("scheduler");
     AtomicReference<Subscription> leading = new AtomicReference<>();
-    election.onFollower(token -> leading.get().close());
+    election.onFollower(token -> {
+      Subscription assigning = leading.getAndSet(null);
+      if (assigning != null) { // null if onLeader was skipped or has thrown
+        assigning.close();
+      }
+    });
     Subscription candidacy =
         election.onLeader(hold -> leading.set(workers.follow(live -> worker.assign(hold, live))));
     worker.dependOn(candidacy.terminated());
