@@ -176,9 +176,9 @@ public interface BalsaMember extends Balsa {
    * process for a job, use {@link dev.balsa.recipes.LeaderElection#onLeader}, which also works on
    * clients.
    *
-   * <p>All leadership callbacks run in order, one at a time. A term that ends before its callbacks
-   * begin is skipped. A slow callback delays later callbacks but not the member. Exceptions are
-   * logged.
+   * <p>All leadership callbacks run in order, one at a time. This callback is skipped if the term
+   * ends before it begins, and {@link #onRaftFollower} may then run without it. A slow callback
+   * delays later callbacks but not the member. Exceptions are logged.
    *
    * @param callback receives the term, which increases with each leader and can serve as a fencing
    *     token
@@ -187,9 +187,11 @@ public interface BalsaMember extends Balsa {
   Subscription onRaftLeader(LongConsumer callback);
 
   /**
-   * Registers a callback that runs each time this member stops being the leader, including when it
-   * closes or fails. Another member may already be the leader by then. A callback that throws is
-   * called up to three more times, and each exception is logged.
+   * Registers a callback that runs when this member stops being the leader, including when it
+   * closes or fails. It runs once for each term that {@link #onRaftLeader}, {@link
+   * #waitUntilRaftLeader} or {@link #isRaftLeader} has reported, and may also follow a term that
+   * ended before {@code onRaftLeader} could be called. Another member may already be the leader by
+   * then. A callback that throws is called up to three more times, and each exception is logged.
    *
    * @param callback receives the term that has ended
    * @return the subscription, which removes the callback

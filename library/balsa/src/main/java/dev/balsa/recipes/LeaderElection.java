@@ -53,8 +53,9 @@ public interface LeaderElection extends AutoCloseable {
 
   /**
    * Registers a listener that is called whenever this candidate becomes the leader, and also if it
-   * already is. The calls are made one at a time: for each token, first {@code onLeader} and then
-   * {@code onFollower}.
+   * already is. The calls are made one at a time, and for each token, {@code onLeader} never
+   * follows {@code onFollower}. It is skipped if the term ends before the call begins, so {@code
+   * onFollower} can run without it.
    *
    * <p>If the listener throws, the exception is logged, and this candidate resigns and campaigns
    * again after a second. A listener that is still running when the term ends is interrupted once,
