@@ -2,9 +2,12 @@ package dev.balsa.exception;
 
 /**
  * Thrown when a caller releases, reenters or acknowledges a {@code Hold} that has already ended,
- * usually because it was lost. Work that was done under the hold has taken effect, including
- * committed transactions, and may have overlapped with another holder's. Unlike after a {@link
- * LockLostException}, repeating that work is not safe.
+ * usually because it was lost.
+ *
+ * <p>This exception says nothing about the work under the hold, which may or may not have happened.
+ * The loss undoes no write, and the work may have overlapped with another holder's. Take the
+ * outcome from the call that does the work. If {@code unlock} throws this exception in a {@code
+ * finally} block, it replaces the exception of that call; a try-with-resources statement keeps it.
  */
 public final class HoldEndedException extends BalsaException {
   private static final long serialVersionUID = 1;

@@ -13,12 +13,8 @@ import org.jspecify.annotations.Nullable;
  * the requests.
  *
  * {@snippet :
- * DistributedLock lock = balsa.lock("export");
- * lock.lock();
- * try {
- *   System.out.println("exporting with fencing token " + lock.current().token());
- * } finally {
- *   lock.unlock();
+ * try (Hold hold = balsa.lock("export").acquire()) {
+ *   System.out.println("exporting with fencing token " + hold.token());
  * }
  * }
  *
@@ -123,10 +119,14 @@ public interface DistributedLock extends Lock {
   /**
    * Decrements the hold count, and releases the lock like {@link Hold#close} if it reaches zero.
    *
+   * <p>In a {@code finally} block, an exception from this method replaces that of the {@code try}
+   * block, such as the failure of a write during the outage that ended the lock. If you need the
+   * outcome of the work, use {@link #acquire} in a try-with-resources statement.
+   *
    * @throws IllegalMonitorStateException if the current thread has not locked this lock
    * @throws dev.balsa.exception.HoldEndedException if the count reaches zero and the lock was lost,
-   *     unless a transaction has already reported the loss, so that a {@code finally} block does
-   *     not replace its exception
+   *     unless a transaction has already reported the loss with {@link
+   *     dev.balsa.exception.LockLostException}; the work may or may not have happened
    */
   @Override
   void unlock();

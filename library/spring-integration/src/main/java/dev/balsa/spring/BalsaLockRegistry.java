@@ -24,6 +24,9 @@ import org.springframework.integration.support.locks.LockRegistry;
  * }
  * }
  *
+ * <p>If the lock was lost, {@link DistributedLock#unlock} can hide an exception of the {@code try}
+ * block.
+ *
  * <p>Locks are reentrant, and are renewed for as long as they are held. The registry references
  * them weakly, so unused locks need no expiry. This class is thread-safe.
  */

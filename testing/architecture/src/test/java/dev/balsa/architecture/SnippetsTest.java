@@ -87,13 +87,15 @@ final class SnippetsTest {
         NodeObserver observer;
         Supplier<Long> query;
         Bytes command;
-        String ownPart, otherPart;
+        String ownPart, otherPart, transfer;
         dev.balsa.recipes.Hold hold;
         DistributedValue<Integer> last;
         int number;
         interface Billing { static void run(Balsa balsa, List<Integer> mailed) {} }
         interface Reports { void send(); }
         void ship(String order) {}
+        void checkLimits(String transfer) {}
+        void acknowledge(String transfer) {}
         void export(long token) {}
         void migrate(long token) {}
         void startScheduler(dev.balsa.recipes.Hold hold) {}

@@ -4,11 +4,13 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static java.util.function.Predicate.not;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.balsa.Balsa;
 import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.recipes.Delivery;
@@ -34,6 +36,7 @@ import dev.balsa.testing.QuickTest;
 import dev.balsa.testkit.ApplicationRun;
 import dev.balsa.testkit.SeedRun;
 import dev.balsa.testkit.SeedTest;
+import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,6 +58,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 
 /**
@@ -223,7 +227,16 @@ class GuideSeedsTest {
       use(resource.capacity);
     }
 
-    void lock() throws InterruptedException {
+    void acquire() throws InterruptedException {
+      // recipes/lock.md
+      try (Hold hold = balsa.lock("export").acquire()) {
+        export(hold.token());
+      }
+      // end
+      resource.confirm(guide, uses);
+    }
+
+    void tryAcquire() throws InterruptedException {
       // recipes/lock.md
       DistributedLock lock = balsa.lock("export");
       Thread worker = Thread.currentThread();
@@ -241,12 +254,18 @@ class GuideSeedsTest {
           Thread.interrupted(); // clears the interrupt, so that it does not reach the next task
         }
       }
+      // end
+      resource.confirm(guide, uses);
+    }
 
-      lock.lock(); // or use it like any other java.util.concurrent.locks.Lock
+    void lock() throws InterruptedException {
+      // recipes/lock.md
+      DistributedLock lock = balsa.lock("export");
+      lock.lock();
       try {
         export(lock.current().token());
       } finally {
-        lock.unlock();
+        lock.unlock(); // if the lock was lost, this can hide an exception from export
       }
       // end
       resource.confirm(guide, uses);
@@ -285,12 +304,95 @@ class GuideSeedsTest {
           Resource resource = new Resource(1);
           guide.repeat((balsa, name) -> {
             try {
-              new Exporter(guide, balsa, resource).lock();
+              new Exporter(guide, balsa, resource).tryAcquire();
             } catch (InterruptedException stoppedEarly) {
               throw new TimeoutException("the export was interrupted");
             }
+            new Exporter(guide, balsa, resource).lock();
+            new Exporter(guide, balsa, resource).acquire();
           });
         });
+  }
+
+  /** Books transfers. {@code limits} runs between acquiring the lock and the transaction. */
+  private record Teller(Balsa balsa, Pause limits, Set<String> acknowledged) {
+    interface Pause {
+      void run() throws InterruptedException;
+    }
+
+    void book(String transfer) throws InterruptedException {
+      // recipes/lock.md
+      try (Hold hold = balsa.lock("accounts").acquire()) {
+        checkLimits(transfer);
+        balsa.runInTransaction(tx -> {
+          tx.require(hold); // writes nothing if the lock was lost
+          balsa.set("booked", String.class).within(tx).add(transfer);
+        });
+        acknowledge(transfer); // the transaction has returned, so the transfer is booked
+      } catch (HoldEndedException lost) {
+        // Only the lock was lost. This is no reason to acknowledge the transfer or to repeat it.
+      }
+      // end
+    }
+
+    private void checkLimits(String transfer) throws InterruptedException {
+      limits.run();
+    }
+
+    private void acknowledge(String transfer) {
+      acknowledged.add(transfer);
+    }
+  }
+
+  /** About half of the outages outlast the lease. */
+  @SeedTest(seeds = MORE_SEEDS)
+  void outcomeOfLockedWork(SeedRun run) {
+    test(
+        run,
+        (guide, app) -> {
+          // As with a client's defaults, a request that gets no response fails after the lease.
+          app.configure(member -> member.leaseTtl(ofSeconds(3)).requestTimeout(ofSeconds(3)));
+          AtomicInteger begun = new AtomicInteger();
+          Set<String> acknowledged = new HashSet<>();
+          Set<String> refused = new HashSet<>();
+          guide.repeat((balsa, name) -> {
+            String transfer = "transfer-" + begun.incrementAndGet();
+            try {
+              new Teller(balsa, () -> guide.work(balsa), acknowledged).book(transfer);
+            } catch (LockLostException | RejectedException notBooked) {
+              refused.add(transfer);
+              throw notBooked;
+            }
+            guide.check(acknowledged.contains(transfer), "no failure is hidden");
+          });
+          app.always(
+              "every acknowledged transfer is booked, and no refused one is",
+              balsa -> {
+                Set<String> expected = Set.copyOf(acknowledged);
+                Set<String> booked = balsa.set("booked", String.class).all();
+                return booked.containsAll(expected) && Collections.disjoint(booked, refused);
+              });
+        });
+  }
+
+  /** Unlike a random fault, this outage always begins between the acquisition and the write. */
+  @Test
+  @QuickTest
+  void outageThatOutlastsLeaseDoesNotHideRejectedWrite() {
+    try (TestCluster cluster =
+        new TestCluster(
+            1, 1, member -> member.leaseTtl(ofSeconds(3)).requestTimeout(ofSeconds(5)))) {
+      Balsa balsa = cluster.client();
+      Teller teller = new Teller(balsa, () -> cluster.isolate(balsa), new HashSet<>());
+      assertThatThrownBy(() -> teller.book("4711"))
+          .isInstanceOfSatisfying(
+              RejectedException.class,
+              rejected ->
+                  assertThat(rejected.getSuppressed())
+                      .hasExactlyElementsOfTypes(HoldEndedException.class));
+      assertThat(teller.acknowledged).isEmpty();
+      assertThat(cluster.member(1).set("booked", String.class).all()).isEmpty();
+    }
   }
 
   @SeedTest(seeds = SEEDS)
@@ -864,12 +966,8 @@ class GuideSeedsTest {
 
             long hits = balsa.counter("hits").addAndGet(1); // counts once, even if it is resent
 
-            DistributedLock lock = balsa.lock("billing");
-            lock.lock();
-            try {
-              orders.remove("4711");
-            } finally {
-              lock.unlock();
+            try (Hold hold = balsa.lock("billing").acquire()) {
+              orders.remove("4711"); // the lock is released after the block
             }
             // end
             // client.md
