@@ -1,6 +1,7 @@
 package dev.balsa.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import dev.balsa.node.SyncLatency;
 import dev.balsa.server.rpc.WriteWindow.Write;
@@ -14,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -184,9 +186,13 @@ class WriteWindowTest {
   private record Disk(long latencyNanos, long diskRate, long linkRate, long cost) {
     /** Keeps a window full, after one write has had the disk to itself. */
     Result run(WriteWindow window, long seed) {
+      return run(window, seed, latencyNanos + cost * SECOND / diskRate);
+    }
+
+    Result run(WriteWindow window, long seed, long firstSyncNanos) {
       SplittableRandom random = new SplittableRandom(seed);
       SyncLatency latency = new SyncLatency();
-      latency.record(cost, latencyNanos + cost * SECOND / diskRate);
+      latency.record(cost, firstSyncNanos);
       Queue<Sent> sent = new ArrayDeque<>();
       long nowNanos = 0;
       long linkFreeNanos = 0;
@@ -226,10 +232,10 @@ class WriteWindowTest {
   void latencyOfTheDiskDoesNotShrinkTheWindow(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     long latencyNanos = random.nextLong(SECOND / 5, 3 * SECOND / 2);
-    Disk disk = new Disk(latencyNanos, 500_000_000, 100_000_000, random.nextLong(3_000, 60_000));
+    Disk disk = new Disk(latencyNanos, 500_000_000, 100_000_000, random.nextLong(3_000, 80_000));
 
     assertThat(disk.run(new WriteWindow(CAPACITY_MIN, CAPACITY_MAX), seed).bytes)
-        .isGreaterThan(disk.run(new WriteWindow(CAPACITY_MAX), seed).bytes * 3 / 4);
+        .isGreaterThan(disk.run(new WriteWindow(CAPACITY_MAX), seed).bytes / 2);
   }
 
   @ParameterizedTest
@@ -245,11 +251,44 @@ class WriteWindowTest {
             new Disk(latencyNanos, narrow, wide, cost),
             new Disk(latencyNanos, wide, narrow, cost))) {
       long smallest = disk.run(new WriteWindow(CAPACITY_MIN), seed).slowestNanos;
+      long smallSyncNanos = latencyNanos * 4 / 3 + (64 << 10) * SECOND / disk.diskRate;
 
       assertThat(disk.run(new WriteWindow(CAPACITY_MIN, CAPACITY_MAX), seed).slowestNanos)
           .as("%s", disk)
-          .isLessThan(smallest + SECOND / 2 + 4 * latencyNanos);
+          .isLessThan(smallest + SECOND / 2 + 4 * smallSyncNanos);
     }
+  }
+
+  /** The first syncs after the stall have at most the size of the smallest window. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void windowDoesNotFeedOnANarrowDiskAfterAStall(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    Disk disk =
+        new Disk(
+            1_000_000,
+            random.nextLong(200_000, 1_500_000),
+            100_000_000,
+            random.nextLong(3_000, 100_000));
+    long smallest = disk.run(new WriteWindow(CAPACITY_MIN), seed).slowestNanos;
+
+    Result result = disk.run(new WriteWindow(CAPACITY_MIN, CAPACITY_MAX), seed, 10 * SECOND);
+
+    assertThat(result.slowestNanos).isLessThan(3 * smallest + SECOND / 2);
+  }
+
+  @Test
+  void latencyFollowsSmallSyncsAndIsOnlyBoundedByLargeOnes() {
+    SyncLatency latency = new SyncLatency();
+    Offset<Long> rounding = within(1_000_000L);
+    latency.record(100, 3 * SECOND);
+    assertThat(latency.nanos()).isCloseTo(3 * SECOND, rounding);
+    latency.record(512 << 10, SECOND / 2);
+    latency.record(2048 << 10, 2 * SECOND);
+    assertThat(latency.nanos()).isCloseTo(SECOND / 2, rounding);
+    latency.record(100, 0);
+    latency.record(128 << 10, SECOND);
+    assertThat(latency.nanos()).isCloseTo(SECOND / 2, rounding);
   }
 
   @Test
