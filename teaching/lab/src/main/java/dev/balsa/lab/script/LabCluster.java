@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,9 @@ public final class LabCluster implements AutoCloseable {
 
   /** The timeout of a request that is repeated until a node has started. */
   static final Duration START_REQUEST_TIMEOUT = Duration.ofSeconds(SLOW_START_SECONDS);
+
+  /** Matches the start of every path that a node writes, relative to its working directory. */
+  private static final Pattern NODE_FILE = Pattern.compile("node\\d|127\\.0\\.0\\.1_|\\.lab");
 
   private final RunPlan plan;
   private final Layout layout;
@@ -329,7 +333,8 @@ public final class LabCluster implements AutoCloseable {
   }
 
   /**
-   * Returns the names and sizes of the nodes' files in a directory, for detecting modifications.
+   * Returns the names of the files in a directory, for detecting modifications. Only the nodes'
+   * files have sizes, because the lab's transcript and its redirected output grow while it waits.
    */
   public static List<String> listing(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
@@ -339,8 +344,9 @@ public final class LabCluster implements AutoCloseable {
     try (Stream<Path> all = Files.walk(directory)) {
       Path recording = directory.resolve(Recording.FILE);
       for (Path path : all.filter(each -> !each.equals(recording)).sorted().toList()) {
-        String size = Files.isRegularFile(path) ? " " + Files.size(path) : "";
-        lines.add(directory.relativize(path) + size);
+        String name = directory.relativize(path).toString();
+        boolean hasSize = NODE_FILE.matcher(name).lookingAt() && Files.isRegularFile(path);
+        lines.add(hasSize ? name + " " + Files.size(path) : name);
       }
     }
     return lines;
