@@ -13,7 +13,9 @@ jar=$2
 cache=$3/balsa.aot
 part=$cache.$$
 log=$3/cache.log
-set -- "$4" -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=deny \
+# The cache must not contain machine code, because its directory may move to an older processor (JDK-8388703).
+set -- "$4" -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching \
+  -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=deny \
   -XX:+IgnoreUnrecognizedVMOptions -cp "$jar"
 
 if [ -f "$cache" ] && "$java" "$@" -XX:AOTMode=on "-XX:AOTCache=$cache" -version >/dev/null 2>&1; then exit; fi
