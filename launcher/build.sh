@@ -10,6 +10,8 @@
 # A checksum of the contents triggers the build, so a copied or read-only checkout is not rebuilt. The launcher's
 # scripts use POSIX sh, because Bash reads BASH_ENV.
 #
+# If BALSA_OPTIONAL_BUILD is set, a build that has failed with the same sources and JDK is not repeated.
+#
 # Progress goes to standard error. Exit codes: 1 the build failed, 2 no JDK was found.
 set -euf
 case ${1:-} in -h | --help) exec sed -n '1d;/^#/!q;s/^# \{0,1\}//p' "$0" ;; esac
@@ -114,6 +116,7 @@ maven() {
   progress 'starting Maven'
   (cd "$root" && MAVEN_VERBOSE=true ./mvnw "$@" </dev/null 2>&1 && echo 'Maven succeeded.') | follow_maven
   if [ "$(tail -n 1 "$log")" != 'Maven succeeded.' ]; then
+    printf '%s\n' "$attempt" >"$directory/build.failed" || :
     boilerplate=' FAILURE|ERROR. -> |Help .. http|-[eX] switch|For more information|After correcting'
     message "$({ grep '^\[ERROR\] [^ ]' "$log" || tail -n 5 "$log"; } | grep -Ev "$boilerplate" | head -n 10 | cut -c 1-500)"
     is_offline=
@@ -132,7 +135,7 @@ maven() {
 
 # record_cache JVM_OPTION
 record_cache() {
-  rm -f "$directory/balsa.aot"
+  rm -f "$directory/balsa.aot" "$directory/cache.failed"
   "$root/launcher/record-cache.sh" "$java_home/bin/java" "$output/balsa.jar" "$directory" "$1" 9>&-
 }
 
@@ -149,8 +152,13 @@ if ! lock -n; then
   exit_if_current
 fi
 
+attempt=$(printf '%s\n' "$checksum" "$java_home" && cat "$java_home/release")
+if [ "${BALSA_OPTIONAL_BUILD:-}" ] && [ "$(cat "$directory/build.failed" 2>/dev/null)" = "$attempt" ]; then
+  fail 'the last attempt failed. "./balsa doctor" tries again.'
+fi
+
 started=$(date +%s)
-rm -f "$directory/built-from"
+rm -f "$directory/built-from" "$directory/build.failed"
 case $1 in
   program)
     maven cli balsa.jar

@@ -14,7 +14,9 @@ import java.util.Map;
 
 /**
  * A minimal checkout with the real launcher scripts. Its JDK prints its arguments, and its Maven
- * only creates the product and appends its arguments to {@code target/maven-calls}.
+ * only creates the product and appends its arguments to {@code target/maven-calls}. If the variable
+ * {@code RECORDED} is {@code nothing}, the JDK fails to record a cache; if it is {@code stale}, it
+ * records one that it rejects.
  */
 final class Checkout {
   private static final String JAVA =
@@ -24,7 +26,8 @@ final class Checkout {
       echo "LANGUAGE=${LANGUAGE-unset}"
       for word; do
         printf '<%s>\\n' "$word"
-        case $word in -XX:AOTCacheOutput=*) echo cache >"${word#*=}" ;; esac
+        case $word in -XX:AOTCacheOutput=*) [ "${RECORDED:-}" != nothing ] || exit 1 ;; esac
+        case $word in -XX:AOTCacheOutput=*) echo "${RECORDED:-cache}" >"${word#*=}" ;; esac
         case $word in -XX:AOTCache=*) [ "$(cat "${word#*=}")" != stale ] || exit 1 ;; esac
       done
       """;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that the launcher is independent of its environment. The fake JDK only prints its
@@ -124,6 +125,57 @@ class LauncherTest {
     Path cache = Checkout.write(checkout.root.resolve("lib/balsa.aot"), "stale");
     assertThat(checkout.run(checkout.root, "./balsa", "doctor")).contains(RECORDING);
     assertThat(cache).hasContent("cache");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"nothing", "stale"})
+  void failedRecordingIsRepeatedOnlyForAnotherJdkOrOnRequest(String recorded) throws Exception {
+    checkout.becomeReleaseWithoutRuntime();
+    checkout.with("RECORDED", recorded);
+    assertThat(balsa("lab")).contains(RECORDING).endsWith("<lab>");
+    assertThat(balsa("lab")).doesNotContain(RECORDING).endsWith("<lab>");
+    assertThat(balsa("doctor")).contains(RECORDING);
+    assertThat(balsa("lab")).doesNotContain(RECORDING);
+
+    checkout.with("RECORDED", "cache").setJdkVersion("25.0.2");
+    assertThat(balsa("lab")).contains(RECORDING);
+    Files.delete(checkout.root.resolve("lib/balsa.aot"));
+    assertThat(balsa("lab")).contains(RECORDING);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lab", "etcd"})
+  void checkoutRepeatsAFailedRecordingOnlyAfterAChange(String command) throws Exception {
+    checkout.with("RECORDED", "nothing");
+    assertThat(balsa("version")).containsOnlyOnce(RECORDING);
+    balsa(command);
+    assertThat(balsa(command)).doesNotContain(RECORDING);
+    checkout.setJdkVersion("25.0.2");
+    assertThat(balsa(command)).containsOnlyOnce(RECORDING);
+    Files.writeString(checkout.root.resolve("cli/src/main/java/A.java"), "class B {}");
+    assertThat(balsa("version")).containsOnlyOnce(RECORDING);
+  }
+
+  @Test
+  void optionalPageIsRebuiltAfterAFailureOnlyForAnotherJdkOrOnRequest() throws Exception {
+    balsa("version");
+    // Like the lab, this JVM calls the launcher to get the page.
+    Path java = checkout.root.resolveSibling("jdk of a test/bin/java");
+    Files.writeString(java, "#!/bin/sh\ncase $* in *' lab code') ./balsa page ;; esac\n");
+    Checkout.write(checkout.root.resolve("before-maven.sh"), "exit 1");
+    balsa("lab", "code");
+    balsa("lab", "code");
+    assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD, PAGE_BUILD);
+    balsa("page");
+    assertThat(checkout.mavenCalls()).hasSize(3);
+    checkout.setJdkVersion("25.0.2");
+    balsa("lab", "code");
+    assertThat(checkout.mavenCalls()).hasSize(4);
+  }
+
+  private List<String> balsa(String... arguments) throws Exception {
+    Stream<String> command = Stream.concat(Stream.of("./balsa"), Stream.of(arguments));
+    return checkout.run(checkout.root, command.toArray(String[]::new));
   }
 
   @Test
