@@ -43,8 +43,19 @@ final class DirectoryCommands {
     }
   }
 
-  /** Returns whether a directory has a student's finished run, and if so, prints the error. */
+  /**
+   * Returns whether a directory has a student's finished run or data that no lab created, and if
+   * so, prints the error.
+   */
   static boolean refusesToDelete(Path directory) throws IOException {
+    for (long node = 1; node <= Layout.SIZE_MAX; node++) {
+      Path store = Layout.store(directory, node);
+      if (Files.exists(store) && !Files.isDirectory(directory.resolve(Layout.HIDDEN))) {
+        System.err.println(
+            store + " is not part of a lab and would be deleted. Use another --dir.");
+        return true;
+      }
+    }
     boolean finished =
         Files.exists(directory.resolve(Student.FILE))
             && new ProcessRegistry(directory).alive().isEmpty()

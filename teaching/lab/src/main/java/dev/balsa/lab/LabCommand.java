@@ -1,5 +1,9 @@
 package dev.balsa.lab;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+
 import dev.balsa.lab.guide.GuidedRun;
 import dev.balsa.lab.nodefiles.DirectorySettings;
 import dev.balsa.lab.nodefiles.Layout;
@@ -25,6 +29,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -166,7 +171,8 @@ public final class LabCommand implements Callable<Integer> {
             WatchScreen.run(labCluster);
           }
           return true;
-        });
+        },
+        APPEND);
   }
 
   @Command(
@@ -190,12 +196,13 @@ public final class LabCommand implements Callable<Integer> {
         rebuildOptions.plan(/* isAttended= */ false),
         SIZE,
         true,
-        (plan, report) -> LogRepairDemo.run(plan, report, stepSeconds));
+        (plan, report) -> LogRepairDemo.run(plan, report, stepSeconds),
+        APPEND);
   }
 
   /**
    * Runs an action that first deletes the previous run. Fails instead if that run is a student's
-   * finished work.
+   * finished work, or the data is not a lab's.
    */
   private static int act(RunPlan plan, int size, boolean printing, Action act) {
     Path directory = plan.directory().toAbsolutePath().normalize();
@@ -203,21 +210,24 @@ public final class LabCommand implements Callable<Integer> {
       if (DirectoryCommands.refusesToDelete(directory)) {
         return ExitCode.USAGE.number();
       }
-      return attempt(plan, size, printing, act);
+      return attempt(plan, size, printing, act, TRUNCATE_EXISTING);
     });
   }
 
   /**
    * Runs an action with a report. On failure, prints the cause and returns the matching exit code.
+   *
+   * @param mode whether the action continues the transcript of an earlier run or replaces it
    */
-  private static int attempt(RunPlan plan, int size, boolean printing, Action act) {
+  private static int attempt(
+      RunPlan plan, int size, boolean printing, Action act, OpenOption mode) {
     PrintStream out =
         printing
             ? System.out
             : new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
     try {
       LabNodes.checkFree(plan.layout("", size));
-      return reported(plan, out, act);
+      return reported(plan, out, act, mode);
     } catch (BusyException busy) {
       System.err.println(busy.getMessage());
       return busy.portBusy() ? ExitCode.ADDRESS_BUSY.number() : ExitCode.SECOND_COPY.number();
@@ -230,10 +240,10 @@ public final class LabCommand implements Callable<Integer> {
     }
   }
 
-  private static int reported(RunPlan plan, PrintStream out, Action act)
+  private static int reported(RunPlan plan, PrintStream out, Action act, OpenOption mode)
       throws IOException, InterruptedException, BusyException {
     Path directory = plan.directory().toAbsolutePath().normalize();
-    try (Report report = new Report(out, directory.resolve(TRANSCRIPT))) {
+    try (Report report = new Report(out, directory.resolve(TRANSCRIPT), CREATE, mode)) {
       report.print("Balsa lab in " + directory);
       boolean good = act.run(plan, report);
       System.out.println("Files and transcript: " + directory);

@@ -113,6 +113,25 @@ class LabCommandTest {
   }
 
   @Test
+  void runKeepsDataThatNoLabCreated() throws IOException {
+    Path data = Files.createFile(Files.createDirectory(directory.resolve("node7")).resolve("mine"));
+    String port = Integer.toString(LabNodeTest.freeLayout(directory, 5).basePort());
+    int code = lab("--auto", "--dir", directory.toString(), "--base-port", port);
+    assertThat(data).exists();
+    assertThat(code).isEqualTo(ExitCode.USAGE.number());
+  }
+
+  @Test
+  void rebuildKeepsTheTranscriptOfTheLab() throws IOException {
+    Path transcript = Files.writeString(directory.resolve("transcript.txt"), "Step 2a\n");
+    Files.createFile(directory.resolve("rebuild")); // ends the command before it starts a node
+    String port = Integer.toString(LabNodeTest.freeLayout(directory, 3).basePort());
+    assertThat(lab("rebuild", "--dir", directory.toString(), "--base-port", port))
+        .isEqualTo(ExitCode.FAILED.number());
+    assertThat(Files.readString(transcript)).startsWith("Step 2a\n").contains("Log repair");
+  }
+
+  @Test
   void resetRejectsNonLabDirectory() {
     assertThat(lab("reset", "--dir", directory.toString())).isEqualTo(ExitCode.USAGE.number());
   }

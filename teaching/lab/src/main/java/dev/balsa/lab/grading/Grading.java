@@ -153,20 +153,22 @@ public record Grading(
       int use = uses.merge(number.toUpperCase(Locale.ROOT), 1, Integer::sum);
       String prefix = ArchiveFiles.unreserved(number + (use == 1 ? "" : "@" + use) + ".");
       Path files = graded.files();
+      if (files != null && result.fault().startsWith(Roster.SAME_RUN)) {
+        Path page = files.resolve(ArchiveFiles.REPORT);
+        Files.writeString(page, EvidencePage.withoutRun(Files.readString(page), result.fault()));
+      }
       for (String name : List.of(ArchiveFiles.REPORT, ArchiveFiles.CODE, ArchiveFiles.ANSWERS)) {
         Path target = reports.resolve(prefix + name);
-        if (files != null && Files.exists(files.resolve(name))) {
+        Path copy = files != null && Files.exists(files.resolve(name)) ? files.resolve(name) : null;
+        if (Files.exists(target) && (copy == null || Files.mismatch(copy, target) >= 0)) {
+          result = result.withNote(setAside(reports, prefix + name));
+        }
+        if (copy != null) {
           Files.createDirectories(reports);
-          Files.write(target, Files.readAllBytes(files.resolve(name)));
-        } else if (!number.isEmpty()) {
-          Files.deleteIfExists(target);
+          Files.write(target, Files.readAllBytes(copy));
         }
       }
       Path report = reports.resolve(prefix + ArchiveFiles.REPORT);
-      if (result.fault().startsWith(Roster.SAME_RUN)) {
-        Files.writeString(
-            report, EvidencePage.withoutRun(Files.readString(report), result.fault()));
-      }
       Upload upload = graded.upload();
       rows.add(
           new Row(
@@ -176,5 +178,15 @@ public record Grading(
               files == null ? "" : report.toString()));
     }
     return rows;
+  }
+
+  /** Keeps a file that may be from another assignment or have comments, and returns a note. */
+  private static String setAside(Path reports, String name) throws IOException {
+    Path earlier = reports.resolve("earlier-1");
+    for (int number = 2; Files.exists(earlier.resolve(name)); number++) {
+      earlier = reports.resolve("earlier-" + number);
+    }
+    Files.move(reports.resolve(name), Files.createDirectories(earlier).resolve(name));
+    return "the previous " + name + " is now in " + earlier.getFileName();
   }
 }

@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,19 +35,18 @@ public final class Report implements AutoCloseable {
   private int earlierFailures;
 
   /**
-   * Opens a new transcript.
+   * Opens a transcript, which replaces an existing one unless the options say otherwise.
    *
    * @param out the stream to which lines are also printed
    * @throws UncheckedIOException if the transcript cannot be written
    */
-  public Report(PrintStream out, Path transcript) {
+  public Report(PrintStream out, Path transcript, OpenOption... options) {
     this.out = out;
     try {
       if (transcript.getParent() != null) {
         Files.createDirectories(transcript.getParent());
       }
-      this.transcript =
-          new PrintWriter(Files.newBufferedWriter(transcript, StandardCharsets.UTF_8), true);
+      this.transcript = new PrintWriter(Files.newBufferedWriter(transcript, options), true);
     } catch (IOException failed) {
       throw new UncheckedIOException("Cannot write " + transcript + ": " + failed, failed);
     }

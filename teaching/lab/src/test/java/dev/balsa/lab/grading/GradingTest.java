@@ -227,6 +227,7 @@ class GradingTest {
         .content(UTF_8)
         .contains("Not passed: the same run was submitted by PES1UG20CS001")
         .doesNotContain("✓", "<svg");
+    assertThat(directory.resolve("reports/earlier-1")).doesNotExist();
   }
 
   @Test
@@ -254,7 +255,26 @@ class GradingTest {
     assertThat(reports.resolve("S2.answers.txt")).hasContent("answers.txt");
 
     grade(Files.write(directory.resolve("later.zip"), zip(ravi)));
-    assertThat(reports.toFile().list()).containsExactly("S2.report.html");
+    assertThat(reports.toFile().list()).containsExactlyInAnyOrder("S2.report.html", "earlier-1");
+  }
+
+  @Test
+  void keepsTheFilesOfOtherGradings() throws Exception {
+    Path upload = directory.resolve("upload.zip");
+    Path reports = directory.resolve("reports");
+    grade(Files.write(upload, zip(with(ravi, "MyRaft.java", "first"))));
+    assertThat(grade(upload).getFirst().result().notes()).noneMatch(n -> n.contains("previous"));
+    assertThat(reports.resolve("earlier-1")).doesNotExist();
+
+    grade(Files.write(upload, zip(with(ravi, "MyRaft.java", "second"))));
+    List<Row> rows = grade(Files.write(upload, zip(ravi)));
+
+    assertThat(reports.resolve("earlier-1/S2.MyRaft.java")).hasContent("first");
+    assertThat(reports.resolve("earlier-1/S2.report.html")).content(UTF_8).contains("first</pre>");
+    assertThat(reports.resolve("earlier-2/S2.MyRaft.java")).hasContent("second");
+    assertThat(reports.resolve("S2.MyRaft.java")).doesNotExist();
+    assertThat(rows.getFirst().result().notes())
+        .contains("the previous S2.MyRaft.java is now in earlier-2");
   }
 
   @Test
