@@ -283,7 +283,7 @@ final class SubmissionCommands {
       reports.put(ArchiveFiles.REPORT, Files.readAllBytes(html));
       reports.put(ArchiveFiles.MACHINE, (String.join("\n", machine) + "\n").getBytes(UTF_8));
       if (inspection.code() != null) {
-        reports.put(ArchiveFiles.CODE, inspection.code().getBytes(UTF_8));
+        reports.put(ArchiveFiles.CODE, inspection.code().toArray());
       }
       Files.deleteIfExists(pdf);
       Optional<Browser> browser = Browser.find();

@@ -19,11 +19,14 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Tests submission and grading end to end through the commands. */
@@ -129,6 +132,41 @@ class SubmissionCommandsTest {
     assertThat(reports.resolve("2021+CS+045.report.html"))
         .content(UTF_8)
         .containsSubsequence("O’Brien, 2021/CS/045", "has not been run", "List&lt;Mine&gt;");
+  }
+
+  /** A byte order mark with CRLF, Windows-1252, UTF-16, and a truncated UTF-8 sequence. */
+  @ParameterizedTest
+  @ValueSource(strings = {"efbbbf610d0a", "636166e90d0a", "fffe61000d000a00", "61e282"})
+  void gradingCopiesTheStudentsBytes(String hex) throws IOException {
+    byte[] bytes = HexFormat.of().parseHex(hex);
+    Path work = LabFixtures.directory(directory.resolve("work"), LabFixtures.ASHA, 0);
+    Files.write(work.resolve("MyRaft.java"), bytes);
+    Files.write(work.resolve("answers.txt"), bytes);
+    Path reports = directory.resolve("reports");
+
+    for (Path upload : List.of(work, Archive.write(work, FILE, Map.of()))) {
+      assertThat(lab("grade", upload.toString(), "--reports", reports.toString())).isZero();
+      assertThat(reports.resolve("PES1UG20CS001.MyRaft.java")).hasBinaryContent(bytes);
+      assertThat(reports.resolve("PES1UG20CS001.answers.txt")).hasBinaryContent(bytes);
+    }
+  }
+
+  @Test
+  @BrowserTest
+  void archiveHasTheStudentsBytes() throws IOException {
+    byte[] bytes = HexFormat.of().parseHex("efbbbf636166e90d0a");
+    Path work = LabFixtures.directory(directory.resolve("work"), LabFixtures.ASHA, 0);
+    Files.write(Files.createDirectory(directory.resolve("my-raft")).resolve("MyRaft.java"), bytes);
+    Files.write(work.resolve("answers.txt"), bytes);
+    Files.write(work.resolve("Node.java"), bytes);
+
+    assertThat(lab("submit", "--dir", work.toString())).isZero();
+
+    try (ZipFile zip = new ZipFile(work.resolve(FILE + ".zip").toFile())) {
+      for (String name : List.of("MyRaft.java", "answers.txt", "Node.java")) {
+        assertThat(zip.getInputStream(zip.getEntry(name))).as(name).hasBinaryContent(bytes);
+      }
+    }
   }
 
   @Test

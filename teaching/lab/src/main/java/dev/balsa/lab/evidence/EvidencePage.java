@@ -2,6 +2,7 @@ package dev.balsa.lab.evidence;
 
 import static dev.balsa.lab.evidence.Markup.text;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.submission.ArchiveFiles;
 import dev.balsa.lab.submission.Inspection;
@@ -157,10 +158,10 @@ public final class EvidencePage {
         "2c", "The old leader rejoins as a follower", REJOIN, scenes.returns(), scenes.caughtUp());
   }
 
-  private void listing(String file, String content) {
+  private void listing(String file, Bytes content) {
     out.append(
         "<section><h2>%s</h2><pre>%s</pre></section>\n"
-            .formatted(file, text(content.replace("\r", "").replace("\t", "    "))));
+            .formatted(file, text(content.utf8().replace("\r", "").replace("\t", "    "))));
   }
 
   private String quiz() {

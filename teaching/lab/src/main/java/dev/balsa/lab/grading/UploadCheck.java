@@ -1,5 +1,6 @@
 package dev.balsa.lab.grading;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.lab.code.Checker;
 import dev.balsa.lab.code.Stage;
 import dev.balsa.lab.evidence.EvidencePage;
@@ -159,7 +160,8 @@ record UploadCheck(Course course, ChallengeReplay replay, @Nullable Checker chec
     machine.addFirst(machine.isEmpty() ? "Not submitted." : MACHINE_UNVERIFIED);
     String report = EvidencePage.html(inspection, course.directory(inspection.student()), machine);
     Path files = Files.createTempDirectory(scratch, "files");
-    write(files.resolve(ArchiveFiles.REPORT), report);
+    // Unlike writeString, this accepts the unpaired surrogates that a transcript can contain.
+    Files.write(files.resolve(ArchiveFiles.REPORT), report.getBytes(StandardCharsets.UTF_8));
     write(files.resolve(ArchiveFiles.CODE), inspection.code());
     write(files.resolve(ArchiveFiles.ANSWERS), inspection.writtenWork().get(ArchiveFiles.ANSWERS));
     List<Long> startIds =
@@ -167,19 +169,18 @@ record UploadCheck(Course course, ChallengeReplay replay, @Nullable Checker chec
     return new Graded(upload, result, startIds, packedMillis, files);
   }
 
-  private static void write(Path file, @Nullable String text) throws IOException {
-    if (text != null) {
-      // Unlike writeString, this accepts the unpaired surrogates that a transcript can contain.
-      Files.write(file, text.getBytes(StandardCharsets.UTF_8));
+  private static void write(Path file, @Nullable Bytes content) throws IOException {
+    if (content != null) {
+      Files.write(file, content.toArray());
     }
   }
 
-  private Result withCode(Result result, @Nullable String code) throws IOException {
+  private Result withCode(Result result, @Nullable Bytes code) throws IOException {
     if (checker == null || code == null) {
       return result;
     }
     try {
-      return result.withStages(checker.check(code, Stage.HARD_CASES, stage -> {}));
+      return result.withStages(checker.check(code.utf8(), Stage.HARD_CASES, stage -> {}));
     } catch (InterruptedException timeout) {
       Thread.currentThread().interrupt();
       return result;

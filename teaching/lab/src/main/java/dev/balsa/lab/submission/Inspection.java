@@ -1,5 +1,6 @@
 package dev.balsa.lab.submission;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.nodefiles.MirrorFiles;
 import dev.balsa.lab.transcript.Assignment;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param run the result of reading the nodes' transcripts
  * @param quiz null if there is no valid {@code quiz.json}
  * @param links the content of {@code challenges.txt}, or null if there is none
- * @param code the content of {@code MyRaft.java}, or null if there is none
- * @param writtenWork the text of each file of {@link ArchiveFiles#WRITTEN_WORK} that is present
+ * @param code the bytes of {@code MyRaft.java}, or null if there is none
+ * @param writtenWork the bytes of each file of {@link ArchiveFiles#WRITTEN_WORK} that is present
  * @param machine the student's own description of the machine; not verified
  * @param notes remarks that do not fail the run
  */
@@ -33,8 +34,8 @@ public record Inspection(
     Run run,
     @Nullable Quiz quiz,
     @Nullable String links,
-    @Nullable String code,
-    Map<String, String> writtenWork,
+    @Nullable Bytes code,
+    Map<String, Bytes> writtenWork,
     List<String> machine,
     List<String> notes) {
   /** The steps of the exercise. */
@@ -107,10 +108,10 @@ public record Inspection(
     }
     List<String> notes = new ArrayList<>();
     Quiz quiz = quiz(material, notes);
-    String links = optional(material, ArchiveFiles.CHALLENGES, notes);
-    String code = optional(material, ArchiveFiles.CODE, notes);
-    String machine = optional(material, ArchiveFiles.MACHINE, notes);
-    Map<String, String> writtenWork = new LinkedHashMap<>();
+    Bytes links = optional(material, ArchiveFiles.CHALLENGES, notes);
+    Bytes code = optional(material, ArchiveFiles.CODE, notes);
+    Bytes machine = optional(material, ArchiveFiles.MACHINE, notes);
+    Map<String, Bytes> writtenWork = new LinkedHashMap<>();
     for (String file : ArchiveFiles.WRITTEN_WORK) {
       writtenWork.computeIfAbsent(file, _ -> optional(material, file, notes));
     }
@@ -119,10 +120,10 @@ public record Inspection(
         student,
         run,
         quiz,
-        links,
+        links == null ? null : SubmissionFiles.decode(links),
         code,
         writtenWork,
-        machine == null ? List.of() : machine.lines().toList(),
+        machine == null ? List.of() : SubmissionFiles.decode(machine).lines().toList(),
         notes);
   }
 
@@ -143,9 +144,9 @@ public record Inspection(
   }
 
   private static @Nullable Quiz quiz(SubmissionFiles material, List<String> notes) {
-    String json = optional(material, ArchiveFiles.QUIZ, notes);
+    Bytes json = optional(material, ArchiveFiles.QUIZ, notes);
     try {
-      return json == null ? null : Quiz.score(json);
+      return json == null ? null : Quiz.score(SubmissionFiles.decode(json));
     } catch (IllegalArgumentException invalid) {
       notes.add(
           ArchiveFiles.QUIZ + " was ignored: it is not a result saved by this version's page");
@@ -154,11 +155,11 @@ public record Inspection(
   }
 
   /** Reads a file whose absence or corruption must not fail the run. */
-  private static @Nullable String optional(
+  private static @Nullable Bytes optional(
       SubmissionFiles material, String file, List<String> notes) {
     try {
       return material.files().contains(file)
-          ? material.text(file, ArchiveFiles.SMALL_FILE_BYTES_MAX)
+          ? material.bytes(file, ArchiveFiles.SMALL_FILE_BYTES_MAX)
           : null;
     } catch (IOException | InconsistencyException unreadable) {
       notes.add(file + " was ignored: " + unreadable.getMessage());

@@ -1,9 +1,9 @@
 package dev.balsa.lab.submission;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.lab.transcript.InconsistencyException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Set;
 
 /** The submitted files, in a working directory or an archive. Not thread-safe. */
@@ -24,12 +24,23 @@ interface SubmissionFiles {
     return text(file, TEXT_BYTES_MAX);
   }
 
+  /** Like {@link #bytes}, but returns the text, without a byte order mark. */
+  default String text(String file, int bytesMax) throws IOException, InconsistencyException {
+    return decode(bytes(file, bytesMax));
+  }
+
+  /** Decodes UTF-8, and drops a byte order mark. */
+  static String decode(Bytes content) {
+    String text = content.utf8();
+    return text.startsWith("\uFEFF") ? text.substring(1) : text;
+  }
+
   /**
-   * Returns the content of a file, without a byte order mark.
+   * Returns the content of a file.
    *
    * @throws InconsistencyException if the file is missing or larger than {@code bytesMax}
    */
-  default String text(String file, int bytesMax) throws IOException, InconsistencyException {
+  default Bytes bytes(String file, int bytesMax) throws IOException, InconsistencyException {
     if (!files().contains(file)) {
       throw new InconsistencyException(file, 0, "this file is missing");
     }
@@ -39,8 +50,7 @@ interface SubmissionFiles {
         throw new InconsistencyException(
             file, 0, "this file is larger than " + (bytesMax >> 10) + " KiB");
       }
-      String text = new String(bytes, StandardCharsets.UTF_8);
-      return text.startsWith("\uFEFF") ? text.substring(1) : text;
+      return Bytes.wrap(bytes);
     }
   }
 }
