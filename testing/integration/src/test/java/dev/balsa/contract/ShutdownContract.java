@@ -18,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What closing an instance or an election does, with real threads. */
@@ -88,6 +89,32 @@ interface ShutdownContract extends Deployment {
       assertThat(Await.result(action)).isNotEqualTo(Thread.currentThread());
     }
     mayReturn.complete(true);
+  }
+
+  /** The rejection of the lock races with the closing of the elections. */
+  @Test
+  default void leaderWhoseWaitIsRejectedByCloseHandsOver() throws Exception {
+    List<Balsa> instances = newInstanceAndObserver();
+    Balsa closing = instances.getFirst();
+    Balsa observer = instances.getLast();
+    String lock = newName();
+    List<String> names = Stream.generate(this::newName).limit(20).toList();
+    CountDownLatch leading = new CountDownLatch(names.size());
+    try (Hold _ = observer.lock(lock).acquire()) {
+      for (String name : names) {
+        LeaderElection election = closing.election(name);
+        election.onLeader(_ -> {
+          leading.countDown();
+          closing.lock(lock).acquire().close();
+        });
+        election.campaign();
+      }
+      leading.await();
+
+      closing.close();
+    }
+
+    assertThat(names).allMatch(name -> observer.election(name).candidates().isEmpty());
   }
 
   @Test

@@ -140,9 +140,12 @@ public final class ElectionRecipe implements LeaderElection, RecipeContext.Parti
       try {
         listener.lead(context.report(Objects.requireNonNull(leadership)));
       } catch (Throwable thrown) {
-        if ((callbacks.term() != token || context.lease().isClosing())
-            && Callback.isInterruptOrRejection(thrown)) {
+        if (thrown instanceof InterruptedException && callbacks.term() != token) {
           return; // This is how the work of a leader normally ends.
+        }
+        if ((isClosed || context.lease().isClosing()) && Callback.isInterruptOrRejection(thrown)) {
+          endTerm(token); // Otherwise, closing could find a leader whose work may be running.
+          return;
         }
         context.threads().onThrown(thrown);
         // A leader whose work has not started would keep all other candidates from doing it.

@@ -9,6 +9,7 @@ import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.threads.Callback;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
+import dev.balsa.recipes.Subscription;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -266,6 +267,21 @@ class ShutdownTest {
     cluster.advance(ofSeconds(3));
     kept.close();
     closed.join();
+  }
+
+  @Test
+  void writeThatFailsAfterResignIsLogged() throws Exception {
+    LeaderElection election = closing.election("e");
+    Subscription writing = election.onLeader(hold -> Wait.WRITES.run(closing));
+    election.campaign().waitUntilLeader();
+    cluster.advance(ofMillis(100));
+
+    election.resign();
+    cluster.advance(ofMillis(100));
+
+    assertThat(warnings).singleElement().asString().contains("onLeader failed");
+    election.close();
+    writing.close();
   }
 
   @Test
