@@ -35,7 +35,8 @@ public enum ExitCode {
   OTHER_MEMBERS(14, "The member list does not match the cluster's membership."),
   DIRECTORY_GONE(
       15,
-      "The data directory of a server that has run is empty, or a directory was deleted, renamed, replaced or unmounted while its member was running."),
+      "The data directory of a server that has run is empty, or a directory was deleted,"
+          + " renamed, replaced or unmounted while its member was running."),
   UNSUPPORTED_FORMAT(
       16, "This version is too old for the cluster level, or for the format of the data."),
   SALVAGE_INCOMPLETE(

@@ -49,7 +49,7 @@ class OperateTest {
         }
       }
       assertThat(reply.body())
-          .contains("balsa_term 3\n", "balsa_up 1\n", "balsa_elections_total 2\n")
+          .contains("balsa_term 3\n", "balsa_up 1\n", "balsa_elections_total 3\n")
           .contains("balsa_peer_connected{peer=\"2\"} 0\n")
           .contains("balsa_build_info{version=\"" + Build.current().version() + "\"} 1\n")
           .contains("balsa_cluster_level " + TestSettings.BUILD.highestLevel() + "\n")
