@@ -44,6 +44,7 @@ import picocli.CommandLine.Option;
       "  KUBERNETES  32 writers update 10,000 objects of 3 KiB; 3 watches, 1 lister",
       "  ZONES       the same at a fixed rate, with a 2 ms round trip between members",
       "  SMALL       64 clients put and read values of 256 bytes",
+      "  LARGE       16 clients put values of 100 KB",
       "  COLD        the puts in the first 8 seconds of a new cluster",
       "  CHECK_PERF  'etcdctl check perf' on a new cluster, beside two busy loops",
       "  RESTART     the time from the start of a killed follower to a read",
@@ -52,6 +53,7 @@ import picocli.CommandLine.Option;
 public final class EtcdBench extends Benchmark {
   private static final int MEMBERS = 3;
   private static final int CLIENTS = 64;
+  private static final int LARGE_CLIENTS = 16;
   private static final int ZONE_ROUND_TRIP_MILLIS = 2;
   private static final Duration COLD_DURATION = Duration.ofSeconds(8);
 
@@ -59,6 +61,7 @@ public final class EtcdBench extends Benchmark {
     KUBERNETES,
     ZONES,
     SMALL,
+    LARGE,
     COLD,
     CHECK_PERF,
     RESTART,
@@ -82,7 +85,7 @@ public final class EtcdBench extends Benchmark {
       names = "--parts",
       paramLabel = "PART",
       split = ",",
-      defaultValue = "KUBERNETES,ZONES,SMALL,COLD,CHECK_PERF,RESTART",
+      defaultValue = "KUBERNETES,ZONES,SMALL,LARGE,COLD,CHECK_PERF,RESTART",
       description = "Measurements to run (default: ${DEFAULT-VALUE}).")
   private List<Part> parts = List.of();
 
@@ -190,6 +193,7 @@ public final class EtcdBench extends Benchmark {
             case ZONES ->
                 zones(start(LocalCluster.of(zones.members(MEMBERS, ports, data), command)), warmUp);
             case SMALL -> small(start(command, data), warmUp);
+            case LARGE -> large(start(command, data), warmUp);
             case COLD -> cold(command, data, warmUp);
             case CHECK_PERF -> checkPerf(command, data);
             case RESTART -> restart(start(command, data));
@@ -289,6 +293,25 @@ public final class EtcdBench extends Benchmark {
       results.accept(cost(name + " p99, µs").withTarget(0.8), measured.micros(99));
       results.accept(cost("CPU per " + name + ", µs"), measured.cpuMicros());
     }
+  }
+
+  private Turn large(LocalCluster cluster, Duration warmUp)
+      throws IOException, InterruptedException {
+    for (int i = 0; i < warmUp.toSeconds() / seconds; i++) {
+      putLarge(cluster, (_, _) -> {});
+    }
+    return results -> putLarge(cluster, results);
+  }
+
+  private void putLarge(LocalCluster cluster, ObjDoubleConsumer<ComparedMetric> results)
+      throws IOException, InterruptedException {
+    // The history would otherwise reach etcd's quota of 2 GiB.
+    KvRequests.compact(cluster.client(cluster.awaitLeader()));
+    Duration duration = Duration.ofSeconds(seconds);
+    Measurement puts =
+        KvLoad.measure(cluster, LARGE_CLIENTS, KvLoad::putLarge, KvLoad.RAMP_UP, duration);
+    results.accept(rate("puts/s"), puts.perSecond());
+    results.accept(cost("p99, µs"), puts.micros(99));
   }
 
   /** Warms up only the load generator, on a member that is then discarded. */

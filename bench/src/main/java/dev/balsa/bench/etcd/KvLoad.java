@@ -27,6 +27,8 @@ final class KvLoad {
   /** The time in which new connections open and the queues fill. */
   static final Duration RAMP_UP = Duration.ofMillis(500);
 
+  private static final int LARGE_KEYS = 100;
+  private static final ByteString LARGE_VALUE = KvRequests.value(100_000);
   private static final int MAX_CONNECTIONS = 16;
   private static final List<ByteString> KEY_BYTES =
       IntStream.range(0, KEYS).mapToObj(number -> ByteString.copyFromUtf8(key(number))).toList();
@@ -53,16 +55,23 @@ final class KvLoad {
   }
 
   static CompletableFuture<?> put(EtcdClient client) {
+    return put(client, randomKey(KEYS), VALUE);
+  }
+
+  static CompletableFuture<?> putLarge(EtcdClient client) {
+    return put(client, randomKey(LARGE_KEYS), LARGE_VALUE);
+  }
+
+  private static CompletableFuture<?> put(EtcdClient client, ByteString key, ByteString value) {
     return client
-        .callAsync(
-            Rpc.PUT, PutRequest.newBuilder().setKey(randomKey()).setValue(VALUE).build(), null)
+        .callAsync(Rpc.PUT, PutRequest.newBuilder().setKey(key).setValue(value).build(), null)
         .thenAccept(response -> check(response.getHeader().getRevision() > 1, response));
   }
 
   /** Sends a linearizable read. */
   static CompletableFuture<?> get(EtcdClient client) {
     return client
-        .callAsync(Rpc.RANGE, RangeRequest.newBuilder().setKey(randomKey()).build(), null)
+        .callAsync(Rpc.RANGE, RangeRequest.newBuilder().setKey(randomKey(KEYS)).build(), null)
         .thenAccept(response -> check(!response.getKvs(0).getValue().isEmpty(), response));
   }
 
@@ -96,8 +105,8 @@ final class KvLoad {
     return processes;
   }
 
-  private static ByteString randomKey() {
-    return KEY_BYTES.get(ThreadLocalRandom.current().nextInt(KEYS));
+  private static ByteString randomKey(int keys) {
+    return KEY_BYTES.get(ThreadLocalRandom.current().nextInt(keys));
   }
 
   private static void check(boolean correct, Object response) {
