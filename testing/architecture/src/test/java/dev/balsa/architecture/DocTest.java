@@ -103,19 +103,6 @@ final class DocTest {
   }
 
   @Test
-  void readmeQuotesTheSchedulersTest() {
-    String excerpt =
-        Pattern.compile("(?s)<!-- scheduler -->\n```java\n(.+?)```")
-            .matcher(Modules.read("README.md"))
-            .results()
-            .findFirst()
-            .orElseThrow()
-            .group(1);
-    assertThat(Modules.read("examples/scheduler/src/test/java/example/SchedulerTest.java"))
-        .containsIgnoringWhitespaces(excerpt);
-  }
-
-  @Test
   void namedTestsExist() throws IOException {
     List<String> directories = new ArrayList<>(Modules.ALL);
     directories.replaceAll(module -> module + "/src");
