@@ -42,10 +42,12 @@ import org.jspecify.annotations.Nullable;
  * }
  * }
  *
- * <p>Objects with the same kind and name refer to the same data on all members and clients. Reads
- * are linearizable, and each write is applied at most once. A request that fails throws a {@link
- * dev.balsa.exception.RequestFailedException}, whose subclass indicates whether it may have taken
- * effect.
+ * <p>Objects with the same kind and name refer to the same data on all members and clients that use
+ * the same {@linkplain ClientBuilder#namespace namespace}. Reads are linearizable, except for
+ * {@linkplain dev.balsa.recipes.LocalRead local reads} and those of a {@link
+ * dev.balsa.recipes.NearCache}, and each write is applied at most once. A request that fails throws
+ * a {@link dev.balsa.exception.RequestFailedException}, whose subclass indicates whether it may
+ * have taken effect.
  *
  * <p>Thread-safe. An application normally creates one instance and closes it on shutdown.
  *

@@ -43,8 +43,9 @@ import org.jspecify.annotations.Nullable;
  * A replicated key-value store with etcd's keys, revisions and transactions. It is in memory until
  * it outgrows {@link TableSettings#memoryBytes}, and then keeps all but recent changes in tables.
  *
- * <p>{@link #apply}, {@link #freeze} and {@link #restore} must be called from a single thread. All
- * other methods are thread-safe and may run concurrently with them.
+ * <p>{@link #apply}, {@link #termStarted}, {@link #freeze}, {@link #restore} and {@link
+ * #setOtherSnapshotBytes} must be called from a single thread. All other methods are thread-safe
+ * and may run concurrently with them.
  */
 public final class Store implements StateMachine {
   private final List<Consumer<StoreView>> listeners = new CopyOnWriteArrayList<>();

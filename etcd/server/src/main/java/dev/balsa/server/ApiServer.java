@@ -40,19 +40,21 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client ports of a {@link Server}. Each serves etcd's v3 API over gRPC, and these paths over
- * HTTP/1.1 and HTTP/2:
+ * The client and metrics ports of a {@link Server}. A port that {@link #listen} opens serves etcd's
+ * v3 API over gRPC, and these paths over HTTP/1.1 and HTTP/2; the other ports serve a subset:
  *
  * <ul>
- *   <li>POST /v3/…: the same methods as JSON, in the format of etcd's gateway
- *   <li>GET /health, /version, /balsa/status
+ *   <li>POST /v3/…, if enabled: the same methods as JSON, in the format of etcd's gateway
+ *   <li>GET /health, /livez, /readyz, /metrics, /version, /debug/vars
+ *   <li>GET and POST /balsa/…: the status and administration of the cluster
  *   <li>GET /events, if enabled, and only to local clients: the node's events, one JSON object per
  *       line; accepts {@code ?after=} with a sequence number, and {@code ?heartbeats=true}
  * </ul>
  *
- * <p>Requests are linearizable unless they set {@code serializable}, in which case response headers
- * report how stale the result may be. In an error response, the header {@code X-Balsa-Outcome}
- * indicates whether the request is known to have had no effect. Thread-safe.
+ * <p>Key-value requests are linearizable unless they set {@code serializable}. Response headers
+ * then report how stale the result may be, if the client uses JSON or Balsa's extensions. In an
+ * error response, the header {@code X-Balsa-Outcome} indicates whether the request is known to have
+ * had no effect. Thread-safe.
  */
 public final class ApiServer implements AutoCloseable {
   /** The maximum number of connections to each metrics port. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The directory that holds all durable data of one member. Only one process can open it at a time.
- * Not thread-safe, except for {@link #disk} and {@link #identity}.
+ * Thread-safe, except for {@link #openLog} and {@link #close}.
  */
 public final class DataDirectory implements RecordedLevel, AutoCloseable {
   /** The subdirectory in which a restore or import stages its files. */

@@ -38,8 +38,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks all requests that await a response from the leader, and the client or member that made
- * each. Confined to the consensus loop.
+ * Tracks the commands, reads, leadership transfers, membership changes and upgrades that await a
+ * response from the leader, and the client or member that made each. The requests of {@link
+ * RaftNode#requestChange} belong to {@code ChangeForwarder} instead. Confined to the consensus
+ * loop.
  *
  * <p>Leaders change and connections break while requests are in flight, and a client may repeat a
  * write only if it had no effect. Every request must therefore complete by its deadline, a command

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes snapshots (§7), and runs the other slow work on files: transfers, jobs and the scrub. That
- * work thus never delays heartbeats, writes or the state machine.
+ * work thus never delays heartbeats or log writes. The state machine waits for it only if it needs
+ * the result of a job or a repair.
  */
 public final class Snapshotter implements Agent {
   /*

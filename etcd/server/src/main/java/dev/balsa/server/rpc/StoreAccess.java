@@ -46,7 +46,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The single path through which services read and write the store. Thread-safe. */
+/**
+ * Proposes the writes of the services, orders their reads, and checks permissions. A service that
+ * needs only this member's current state may read the store directly. Thread-safe.
+ */
 public final class StoreAccess {
   private static final ApiError CORRUPT =
       ApiError.of(ApiError.DATA_LOSS, "etcdserver: corrupt cluster");

@@ -51,7 +51,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The components of a member in production. */
+/**
+ * The components of a member in production. The static methods open and connect them, and report a
+ * failure as a {@link BalsaStartException}.
+ */
 public record MemberAssembly(
     DataDirectory directory,
     SegmentedLog log,

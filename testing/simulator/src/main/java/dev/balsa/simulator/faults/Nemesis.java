@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Injects the faults of a simulation. The plan gives each {@link Fault} a mean time between
- * occurrences, and {@code strike} applies one to a machine, a disk or the network.
+ * occurrences, and {@code strike} applies one to a machine, a disk or the network. Other faults are
+ * aimed at critical moments, such as the truncation of a log or a leadership transfer.
  */
 public final class Nemesis {
   private static final long MILLI = 1_000_000;

@@ -20,8 +20,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Observes all events in a cluster, tracks its state and checks every property. Each method throws
- * {@link InvariantViolation} on a violation. Not thread-safe.
+ * Observes all events in a cluster, tracks its state and checks each safety {@code Property} and,
+ * depending on the constructor, the rules of the paper. Each method throws {@link
+ * InvariantViolation} on a violation. Not thread-safe.
  */
 public final class InvariantChecker {
   private static final ClassValue<Set<String>> OWN_METHODS =
