@@ -79,13 +79,13 @@ class BackpressureTest {
   }
 
   @Test
-  void windowGrowsWhenWritesAreFast() {
-    resume(start(WRITES, "KV/Txn", EXPENSIVE));
+  void windowDoublesWhenItsWritesAreFast() {
+    resume(start(4, "KV/Txn", EXPENSIVE));
     stale.member.inject(Fault.APPLIER_PAUSED);
 
     start(WRITES, "KV/Txn", EXPENSIVE);
 
-    assertThat(unapplied()).isGreaterThan(4 * 4);
+    assertThat(unapplied()).isEqualTo(2 * 4);
   }
 
   @Test
