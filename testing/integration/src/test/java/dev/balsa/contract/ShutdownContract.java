@@ -98,7 +98,7 @@ interface ShutdownContract extends Deployment {
     Balsa closing = instances.getFirst();
     Balsa observer = instances.getLast();
     String lock = newName();
-    List<String> names = Stream.generate(this::newName).limit(20).toList();
+    List<String> names = Stream.generate(Deployment::newName).limit(20).toList();
     CountDownLatch leading = new CountDownLatch(names.size());
     try (Hold _ = observer.lock(lock).acquire()) {
       for (String name : names) {
