@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.BalsaMember;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.threads.Callback;
+import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.Subscription;
+import dev.balsa.testing.Await;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -71,11 +73,17 @@ class ShutdownTest {
     closing = cluster.member(closingId);
     other = cluster.member(cluster.leader());
     other.queue("q", String.class).put("a");
+    AsyncLogger.flush(Await.LONG_MILLIS); // the lines of earlier tests
     Filter recorder =
         line ->
             line.getLevel() != Level.WARNING
                 || warnings.add(line.getMessage() + ": " + line.getThrown());
     LOGGERS.forEach(logger -> logger.setFilter(recorder));
+  }
+
+  private List<String> warnings() {
+    AsyncLogger.flush(Await.LONG_MILLIS);
+    return warnings;
   }
 
   @AfterEach
@@ -244,7 +252,7 @@ class ShutdownTest {
 
     closeSlowly(closing, other);
 
-    assertThat(warnings).isEmpty();
+    assertThat(warnings()).isEmpty();
   }
 
   @ParameterizedTest
@@ -257,7 +265,7 @@ class ShutdownTest {
 
     closeSlowly(other, closing);
 
-    assertThat(warnings).isEmpty();
+    assertThat(warnings()).isEmpty();
   }
 
   /** Outlasts the delay of a warning, which would otherwise end with the simulated process. */
@@ -279,7 +287,7 @@ class ShutdownTest {
     election.resign();
     cluster.advance(ofMillis(100));
 
-    assertThat(warnings).singleElement().asString().contains("onLeader failed");
+    assertThat(warnings()).singleElement().asString().contains("onLeader failed");
     election.close();
     writing.close();
   }
@@ -306,7 +314,7 @@ class ShutdownTest {
     var unusedToo = other.runAsync(() -> closing.counter("c").addAndGet(1));
     cluster.advance(ofSeconds(3));
 
-    assertThat(warnings)
+    assertThat(warnings())
         .satisfiesExactly(
             first -> assertThat(first).contains("cleanup failed"),
             second -> assertThat(second).contains("RejectedException"));
@@ -325,7 +333,7 @@ class ShutdownTest {
     election.resign();
     cluster.advance(ofSeconds(30));
 
-    assertThat(warnings).hasSize(ignores ? 1 : 0).allMatch(each -> each.contains("resigned"));
+    assertThat(warnings()).hasSize(ignores ? 1 : 0).allMatch(each -> each.contains("resigned"));
     other.latch("stopped", 1).countDown();
   }
 
