@@ -128,9 +128,19 @@ final class Endpoint implements AutoCloseable {
       ClientCall.Listener<R> listener) {
     starting.incrementAndGet();
     try {
-      ClientCall<Q, R> call = channel.newCall(method, options);
-      call.start(listener, headers);
-      return call;
+      while (true) {
+        ClientCall<Q, R> call = channel.newCall(method, options);
+        try {
+          call.start(listener, headers);
+          return call;
+        } catch (IllegalStateException e) {
+          // gRPC 1.85 creates an unusable call if the channel becomes idle during newCall(), as it
+          // does in endBackoff(). That call has sent nothing and has not notified the listener.
+          if (!"Resolution is pending".equals(e.getMessage())) {
+            throw e;
+          }
+        }
+      }
     } finally {
       if (starting.decrementAndGet() == 0 && draining) {
         channel.shutdown();

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.balsa.etcd.client.ClientException.NotDone;
 import dev.balsa.etcd.client.ClientException.Rejected;
@@ -23,13 +24,25 @@ import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.InternalConfigSelector;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AfterEach;
@@ -167,6 +180,53 @@ class EtcdClientTest {
     Await.until("gRPC backs off", client.endpoints.inOrder().getFirst()::isBackingOff);
     resources.add(new ScriptedServer(address.getPort(), OK));
     client.call(Rpc.PUT, PUT);
+  }
+
+  /** The race lasts nanoseconds, so this plants its result: the exception that gRPC then throws. */
+  @Test
+  void replacesOnlyACallThatWasCreatedWhileTheChannelBecameIdle() throws Exception {
+    Field field =
+        Class.forName("io.grpc.internal.ManagedChannelImpl")
+            .getDeclaredField("INITIAL_PENDING_SELECTOR");
+    field.setAccessible(true);
+    var pendingSelector = (InternalConfigSelector) field.get(null);
+    Throwable becameIdle = catchThrowable(() -> pendingSelector.selectConfig(null));
+    Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
+    ScriptedServer server = server(OK);
+    ClientSettings settings =
+        SETTINGS.withChannelSetup(channel -> channel.intercept(failingToStart(failures)));
+    try (var client = new EtcdClient(server.address(), settings)) {
+      failures.addAll(Collections.nCopies(2, (RuntimeException) becameIdle));
+      client.call(Rpc.PUT, PUT);
+      assertThat(server.calls).hasSize(1);
+
+      failures.add((RuntimeException) becameIdle);
+      try (var stream = client.stream(Rpc.WATCH, WatchRequest.getDefaultInstance())) {
+        assertThat(stream.next(LONG)).isNotNull();
+      }
+
+      failures.add(new IllegalStateException("another fault"));
+      assertThatThrownBy(() -> client.call(Rpc.PUT, PUT)).hasMessageContaining("another fault");
+      assertThat(server.calls).hasSize(2);
+    }
+  }
+
+  private static ClientInterceptor failingToStart(Queue<RuntimeException> failures) {
+    return new ClientInterceptor() {
+      @Override
+      public <Q, R> ClientCall<Q, R> interceptCall(
+          MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+        return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+          @Override
+          public void start(Listener<R> listener, Metadata headers) {
+            if (!failures.isEmpty()) {
+              throw failures.remove();
+            }
+            super.start(listener, headers);
+          }
+        };
+      }
+    };
   }
 
   @Test
