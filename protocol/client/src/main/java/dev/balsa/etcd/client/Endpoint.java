@@ -112,6 +112,9 @@ final class Endpoint implements AutoCloseable {
     if (isBackingOff() && !draining) {
       channel.notifyWhenStateChanged(ConnectivityState.TRANSIENT_FAILURE, then);
       channel.enterIdle();
+      // In gRPC 1.85, a call that another thread is just starting may not wake the idle channel.
+      // The channel is not shut down, so this callback runs right after enterIdle() takes effect.
+      channel.notifyWhenStateChanged(ConnectivityState.SHUTDOWN, () -> channel.getState(true));
     } else {
       then.run();
     }

@@ -42,6 +42,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -180,6 +181,18 @@ class EtcdClientTest {
     Await.until("gRPC backs off", client.endpoints.inOrder().getFirst()::isBackingOff);
     resources.add(new ScriptedServer(address.getPort(), OK));
     client.call(Rpc.PUT, PUT);
+  }
+
+  @Test
+  void endOfBackoffConnectsEvenIfNoCallWakesTheChannel() throws IOException {
+    EtcdClient client = client(closedPort());
+    assertThatExceptionOfType(NotDone.class).isThrownBy(() -> client.call(Rpc.PUT, PUT));
+    Endpoint endpoint = client.endpoints.inOrder().getFirst();
+    Await.until("gRPC backs off", endpoint::isBackingOff);
+    var ended = new CompletableFuture<Void>();
+    endpoint.endBackoff(() -> ended.complete(null));
+    ended.join();
+    Await.until("the channel has tried again", endpoint::isBackingOff);
   }
 
   /** The race lasts nanoseconds, so this plants its result: the exception that gRPC then throws. */
