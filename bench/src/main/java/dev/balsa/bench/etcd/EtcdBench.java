@@ -85,7 +85,8 @@ public final class EtcdBench extends Benchmark {
       names = "--parts",
       paramLabel = "PART",
       split = ",",
-      defaultValue = "KUBERNETES,ZONES,SMALL,LARGE,COLD,CHECK_PERF,RESTART",
+      // LARGE is last because the disk may stay busy after it.
+      defaultValue = "KUBERNETES,ZONES,SMALL,COLD,CHECK_PERF,RESTART,LARGE",
       description = "Measurements to run (default: ${DEFAULT-VALUE}).")
   private List<Part> parts = List.of();
 
@@ -297,7 +298,7 @@ public final class EtcdBench extends Benchmark {
 
   private Turn large(LocalCluster cluster, Duration warmUp)
       throws IOException, InterruptedException {
-    for (int i = 0; i < warmUp.toSeconds() / seconds; i++) {
+    for (int i = 0; i < Math.ceilDiv(warmUp.toSeconds(), seconds); i++) {
       putLarge(cluster, (_, _) -> {});
     }
     return results -> putLarge(cluster, results);
@@ -305,7 +306,7 @@ public final class EtcdBench extends Benchmark {
 
   private void putLarge(LocalCluster cluster, ObjDoubleConsumer<ComparedMetric> results)
       throws IOException, InterruptedException {
-    // The history would otherwise reach etcd's quota of 2 GiB.
+    // Keeps the store small.
     KvRequests.compact(cluster.client(cluster.awaitLeader()));
     Duration duration = Duration.ofSeconds(seconds);
     Measurement puts =
