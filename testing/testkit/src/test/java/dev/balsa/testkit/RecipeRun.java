@@ -6,6 +6,7 @@ import static java.util.Comparator.comparingLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.Balsa;
+import dev.balsa.BalsaMember;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.LockLostException;
@@ -263,7 +264,6 @@ public final class RecipeRun implements AutoCloseable {
     }
     cluster.setClientFaultRate(0);
     drain();
-    eventually("member 1 accepts writes again", this::acceptsWrites);
     eventually("no key is left behind", this::hasOnlyLeaseNames);
     assertThat(steps).as("completed steps").isGreaterThan(10);
     cluster.settle();
@@ -277,7 +277,15 @@ public final class RecipeRun implements AutoCloseable {
         () -> programs.stream().noneMatch(each -> each.isInStep && each.isAlive));
   }
 
-  /** The models make their final checks on member 1, which may have suffered the last fault. */
+  /**
+   * Returns member 1 once it has recovered from the last fault, for final checks that write. This
+   * appends a log entry, which would hide a change that is delivered only with the next entry.
+   */
+  public BalsaMember writableMember() {
+    eventually("member 1 accepts writes again", this::acceptsWrites);
+    return cluster.member(1);
+  }
+
   private boolean acceptsWrites() {
     try {
       cluster.member(1).map("absent", Long.class).clear();
@@ -433,8 +441,13 @@ public final class RecipeRun implements AutoCloseable {
 
   /** Lets time pass until a property holds, and fails the run if that takes a minute. */
   public void eventually(String property, BooleanSupplier holds) {
+    within(60, property, holds);
+  }
+
+  /** Lets time pass until a property holds, and fails the run if that takes longer than given. */
+  public void within(int secondsMax, String property, BooleanSupplier holds) {
     for (int seconds = 0; !holds.getAsBoolean(); seconds++) {
-      check(seconds < 60, property);
+      check(seconds < secondsMax, property);
       pass(1000);
     }
   }

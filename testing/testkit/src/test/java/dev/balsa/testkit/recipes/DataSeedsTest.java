@@ -53,6 +53,9 @@ class DataSeedsTest {
   /** The number of keys that a client loads with one request. */
   private static final int PAGE_KEYS = 1000;
 
+  /** How long after the last step a listener may still lack a change. */
+  private static final int RECONNECT_SECONDS_MAX = 3;
+
   /** Stands for a key before its first write, which a read within its bound may not see yet. */
   private static final long ABSENT = -1;
 
@@ -102,7 +105,7 @@ class DataSeedsTest {
           calls.get(run.random.nextInt(calls.size())).run(program);
         }
       });
-      Balsa member = run.cluster.member(1);
+      Balsa member = run.writableMember();
       assertThat(member.counter("c").get()).isBetween(sums.completed.last(), sums.begun);
       assertThat(99_999 - member.latch("l", 99_999).count())
           .isBetween(counts.completed.last(), counts.begun);
@@ -252,10 +255,15 @@ class DataSeedsTest {
           map.put("" + run.random.nextInt(5), run.random.nextInt(1000));
         }
       });
-      // A client whose last fault has just ended may still be reconnecting.
+      // A client whose last fault has just ended may still be reconnecting. No write helps it.
       long end = run.history("m/").mapToLong(Change::revision).max().orElseThrow();
-      heard.forEach((program, own) ->
-          run.eventually("a listener catches up", () -> !program.isAlive() || own.last() >= end));
+      run.within(
+          RECONNECT_SECONDS_MAX,
+          "a listener catches up",
+          () ->
+              heard.keySet().stream()
+                  .filter(Program::isAlive)
+                  .allMatch(program -> heard.get(program).last() >= end));
       heard.forEach((program, own) -> {
         String property = "a listener receives the history, or a gap after a compaction";
         List<Change> expected =

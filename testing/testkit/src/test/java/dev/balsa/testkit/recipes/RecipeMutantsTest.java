@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Plants one safety bug at a time in the production classes and expects a simulation to violate the
+ * Plants one bug at a time in the production classes and expects a simulation to violate the
  * matching property. The same seeds pass without the bug. See docs/library/recipes/tests.md.
  */
 @CampaignPart("recipes")
@@ -162,6 +162,23 @@ class RecipeMutantsTest {
               "afterRevision + 2",
               "DataSeedsTest.listeners",
               "a listener receives the history"),
+          new Bug(
+              "a listener gets a change only with the next entry",
+              RECIPES + "requests/KeyWatches",
+              "store.addListener(this::advance);",
+              "StoreView[] previous = {store.view()};"
+                  + " store.addListener(view -> { advance(previous[0]); previous[0] = view; });",
+              "DataSeedsTest.listeners",
+              "a listener catches up"),
+          new Bug(
+              "a listener's watch reopens 20 s late",
+              RECIPES + "remote/RemoteWatches",
+              "isBackingOff = false;",
+              // Each of these backoffs takes about 0.2 s.
+              "isBackingOff = false;"
+                  + " if (++lastWatchId % 100 > 0) { failures = 99; reopen(); return; }",
+              "DataSeedsTest.listeners",
+              "a listener catches up"),
           new Bug(
               "decoded values are cached by key only",
               LIBRARY + "internal/requests/DecodedValues",
