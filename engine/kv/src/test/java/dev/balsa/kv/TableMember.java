@@ -77,7 +77,7 @@ public final class TableMember {
     state.open(installed);
     store.restore(new ByteArrayInputStream(source.durableStream));
     durableStream = source.durableStream;
-    restores++;
+    restores = store.view().discarded().restores();
     spill = null;
   }
 }
