@@ -88,6 +88,22 @@ final class Models {
       hold 1 from 2
       """;
 
+  /**
+   * Server 1 of five leads for the second time, and only server 4 has its entry 3. The response in
+   * which server 2 acknowledged another entry 3, in term 1, is held.
+   */
+  private static final String OLD_RESPONSE_HELD =
+      ONE_LEADER
+          + """
+          propose 1 isolating [1, 2]
+          propose 1 isolating [1, 2]
+          hold AppendEntriesResponse 2->1
+          timeout 3 isolating [2]
+          timeout 1 isolating [2, 3]
+          lose AppendEntries 1->4
+          heartbeat 1 isolating [1, 4]
+          """;
+
   static final List<Model> ALL =
       List.of(
           new Model("election", 3)
@@ -263,6 +279,11 @@ final class Models {
                   RarePath.CHANGE_TAKEN_OVER,
                   RarePath.READS_LOST)
               .upTo(2),
+          new Model("late-responses", 5)
+              .startingWith(OLD_RESPONSE_HELD)
+              .allowing(PROPOSE, HEARTBEAT, TIMEOUT)
+              .reaching(RarePath.TAIL_TRUNCATED)
+              .upTo(1),
           new Model("late-requests", 3)
               .withTarget(1, 3)
               .startingWith(ONE_LEADER + REQUESTS_HELD)

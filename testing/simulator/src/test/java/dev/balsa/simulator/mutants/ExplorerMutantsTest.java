@@ -52,6 +52,7 @@ class ExplorerMutantsTest {
           Map.entry("forwarded-writes", "FC5"),
           Map.entry("forwarded-changes", "FC6"),
           Map.entry("reads-in-changes", "FR4"),
+          Map.entry("late-responses", "M22b"),
           Map.entry("membership", "M30b"),
           Map.entry("shrink", "M36"),
           Map.entry("full-disks", "F3"));
@@ -74,6 +75,16 @@ class ExplorerMutantsTest {
           "state.isQuorumWith(read.forwarder())",
           "new Configuration(state.configuration().voters())"
               + ".isQuorum(voter -> voter == state.id() || voter == read.forwarder())");
+
+  /** A response must outlast two elections to show this bug, which seeds achieve too rarely. */
+  private static final Mutant M22B =
+      Mutant.usual(
+          "M22b",
+          "responses from earlier terms counted",
+          Mutant.CORE + "Raft.java",
+          "!(message instanceof Message.PreVoteResponse)) {",
+          "!(message instanceof Message.PreVoteResponse)"
+              + " && !(message instanceof Message.AppendEntriesResponse)) {");
 
   /** A bug that the core once had, and the run that the explorer printed for it. */
   record Regression(String mutant, String model, String reason, String scenario) {}
@@ -168,7 +179,7 @@ class ExplorerMutantsTest {
   }
 
   private static Mutant mutant(String id) {
-    return Stream.of(Y7, FR4)
+    return Stream.of(Y7, FR4, M22B)
         .filter(own -> own.id().equals(id))
         .findAny()
         .orElseGet(() -> Mutants.named(id));

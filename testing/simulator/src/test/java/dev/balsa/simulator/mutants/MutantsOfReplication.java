@@ -69,13 +69,6 @@ final class MutantsOfReplication {
               CORE + "Progress.java",
               "matchIndex = Math.max(matchIndex, match);",
               "matchIndex = Math.max(matchIndex, nextIndex - 1);"),
-          hard(
-              "M22b",
-              "responses from earlier terms counted",
-              CORE + "Raft.java",
-              "!(message instanceof Message.PreVoteResponse)) {",
-              "!(message instanceof Message.PreVoteResponse)"
-                  + " && !(message instanceof Message.AppendEntriesResponse)) {"),
           usual(
               "G3",
               "follower acknowledges entries before its term is durable",
