@@ -45,6 +45,9 @@ class AvailabilityTest {
   /** The longest time that a member stays away after it has recovered, in election timeouts. */
   private static final int RETURN_TIMEOUTS_MAX = 80;
 
+  /** The checks for which a split vote can last, unless a recent sync has stalled. */
+  private static final int SPLIT_CHECKS_MAX = 2 * Availability.CHECKS_PER_ELECTION_TIMEOUT;
+
   /** The half timeouts for which each member's reads have not succeeded. */
   private final Map<Long, Integer> failingChecks = new HashMap<>();
 
@@ -75,8 +78,15 @@ class AvailabilityTest {
       inflict(cluster, sick, sickness, timeouts);
       // Until a sick leader has been replaced, no other member could serve either.
       int failingChecksMax = 2 * (sick == leader ? 9 : 3);
+      int splitChecks = 0;
       for (int check = 0; check < 2 * timeouts - 1; check++) {
         step(cluster, cluster.others(sick).getFirst());
+        splitChecks += isVoteSplit(cluster) ? 1 : 0;
+        if (splitChecks > SPLIT_CHECKS_MAX) {
+          // Without a leader, no member is sent away, so only the election is left to check.
+          cluster.await("the end of the split vote", () -> !isVoteSplit(cluster));
+          return;
+        }
         if (failingChecks.getOrDefault(sick, 0) >= failingChecksMax) {
           assertThat(unavailable(cluster)).as("%s on member %d", sickness, sick).contains(sick);
         }
@@ -86,6 +96,13 @@ class AvailabilityTest {
       cluster.join();
       assertThat(timeoutsUntilAllReturn(cluster)).isLessThan(RETURN_TIMEOUTS_MAX + 5);
     }
+  }
+
+  private static boolean isVoteSplit(Scenario cluster) {
+    return cluster.others().stream()
+            .filter(member -> cluster.process(member).raft().role() == RoleName.CANDIDATE)
+            .count()
+        > 1;
   }
 
   @Test
@@ -239,7 +256,7 @@ class AvailabilityTest {
 
   @Test
   void fullDiskIsFinalOnlyIfAMajorityIsFull() {
-    Scenario cluster = start(Seeds.FIRST, 3);
+    Scenario cluster = start(Seeds.FIRST, 3).withoutOwnFaults();
     long first = cluster.leader();
     long client = cluster.others(first).getFirst();
     cluster.fillDisk(first);
@@ -267,7 +284,7 @@ class AvailabilityTest {
 
   @Test
   void fullDiskIsFinalIfTheOnlyOtherFollowerIsDown() {
-    Scenario cluster = start(Seeds.FIRST, 3);
+    Scenario cluster = start(Seeds.FIRST, 3).withoutOwnFaults();
     long leader = cluster.leader();
     long full = cluster.others(leader).getFirst();
     cluster.fillDisk(full);

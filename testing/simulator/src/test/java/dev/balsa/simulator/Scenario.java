@@ -281,6 +281,12 @@ public final class Scenario {
     world.machine(member).disk().arm(SimDisk.Fault.SYNC);
   }
 
+  /** Keeps the simulator from restarting, at random, a member that finds its disk full. */
+  public Scenario withoutOwnFaults() {
+    run.withoutOwnFaults();
+    return this;
+  }
+
   /** Limits the capacity of a member's disk to its current usage. */
   public void fillDisk(long member) {
     world.machine(member).disk().fill(0);
