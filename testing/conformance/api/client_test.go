@@ -246,6 +246,10 @@ func (c *client) value(field protoreflect.FieldDescriptor, value protoreflect.Va
 		}
 	}
 	text := c.anonymize(value.String())
+	if name == "errors" {
+		// Go's protobuf separates fields with one space or two, depending on the build of etcd.
+		text = strings.Replace(text, "  alarm:", " alarm:", 1)
+	}
 	if _, err := strconv.ParseUint(text, 10, 64); err == nil && len(text) > 11 && (name == "ID" || name == "lease") && text != "9223372036854775807" {
 		return "random"
 	}
