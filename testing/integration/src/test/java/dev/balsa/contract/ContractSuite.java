@@ -149,6 +149,9 @@ abstract class ContractSuite
       }
       operator.call(Rpc.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build());
     }
+    // Watches and reads of an earlier revision are served by a member that may lag. After a
+    // linearizable read, that member has applied the compaction.
+    instances.forEach(instance -> instance.counter(Deployment.newName()).get());
   }
 
   private EtcdClient operator() {

@@ -10,9 +10,12 @@ import static dev.balsa.server.migration.RecoverySequence.Operation.SAVE;
 import static dev.balsa.server.migration.RecoverySequence.Operation.WRITE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.ClusterLevel;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.exception.BalsaStartException.Kind;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.backup.NewCluster;
@@ -44,6 +47,8 @@ import dev.balsa.kv.watch.WatchResponse;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.backup.ImportDirectory;
 import dev.balsa.log.backup.LogBackup;
+import dev.balsa.log.directory.DirectorySummary;
+import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.statefiles.ListedFile;
 import dev.balsa.node.RequestException;
@@ -170,6 +175,9 @@ final class RecoverySequence extends Handler {
   private final Set<Long> forcedRevisions = new HashSet<>();
 
   private final Set<Path> rejoinedDirectories = new HashSet<>();
+
+  /** The directories of members that were alone, and whose snapshots may still say so. */
+  private final Set<Path> formerSoleVoters = new HashSet<>();
 
   private RecoverySequence(long seed, Path root) {
     this.random = new SplittableRandom(seed);
@@ -594,6 +602,7 @@ final class RecoverySequence extends Handler {
   private void grow() throws IOException {
     steps.add("add members");
     RecoveryMachine first = cluster.getFirst();
+    formerSoleVoters.add(first.directory);
     for (RecoveryMachine machine : machines) {
       if (!cluster.contains(machine)) {
         machine.install(nextNumber++, random);
@@ -684,7 +693,20 @@ final class RecoverySequence extends Handler {
         Files.delete(file);
       }
     }
-    machine.start(machine.config(cluster).rejoining());
+    MemberConfig rejoining = machine.config(cluster).rejoining();
+    if (formerSoleVoters.contains(machine.directory) && recordsOnlyItself(machine)) {
+      steps.add("  its snapshot lists no other voter, so move its directory away");
+      assertThatExceptionOfType(BalsaStartException.class)
+          .isThrownBy(() -> machine.start(rejoining));
+      Files.move(machine.directory, machine.directory.resolveSibling("moved-" + steps.size()));
+      // Only the other members can detect this loss. A server then restarts by itself.
+      machine.start(rejoining);
+      assertThat(Await.failure(machine.member().terminated()))
+          .isInstanceOfSatisfying(
+              BalsaStartException.class, e -> assertThat(e.kind()).isEqualTo(Kind.FENCED));
+      machine.close();
+    }
+    machine.start(rejoining);
     rejoinedDirectories.add(machine.directory);
     long successor = machine.member().identity().memberId();
     for (RecoveryMachine each : cluster) {
@@ -695,6 +717,11 @@ final class RecoverySequence extends Handler {
             return !members.isChanging() && members.configuration().voters().contains(successor);
           });
     }
+  }
+
+  private static boolean recordsOnlyItself(RecoveryMachine machine) throws IOException {
+    List<Long> voters = DirectorySummary.recordedVoters(machine.directory);
+    return voters.size() == 1 && MemberId.isSameNumber(voters.getFirst(), machine.self.id());
   }
 
   /**

@@ -134,6 +134,8 @@ class RecoveryRoundsTest {
               // A leader retains more than a follower, so all rounds must end in the same roles.
               cluster.member(cluster.leader()).transferLeadership(firstLeader);
               cluster.advance(ofSeconds(1));
+              // The epoch key of etcd's client expires every five minutes, and a write restores it.
+              clients.getLast().counter("filler").add(1);
               return List.of(String.join(" ", held), gauges());
             },
             MAY_GROW);
