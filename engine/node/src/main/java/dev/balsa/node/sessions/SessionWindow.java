@@ -2,6 +2,7 @@ package dev.balsa.node.sessions;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -18,11 +19,18 @@ final class SessionWindow {
    * The resend is immediate if the first of these commands was sent only once, or if another call
    * has since received a response; otherwise it waits for the next tick. This avoids flooding a
    * member that rejects everything.
+   *
+   * A proxy that balances single calls also reorders the resent ones, so only the first few of each
+   * round take effect, and n calls would cost about n * n / 4 log entries. When a resent call is
+   * out of order again, the window therefore shrinks to one call, and grows by one with each
+   * response, as in TCP's slow start (RFC 5681). It also grows with each tick, because only the
+   * rejection of a later call reveals that the first one was lost.
    */
   private static final long NONE = Long.MAX_VALUE;
 
   private final int sizeMax;
   private final TreeMap<Long, SessionCall> calls = new TreeMap<>();
+  private int size;
   private long lastNumber;
   private long resendFrom = NONE;
   private long responses;
@@ -34,11 +42,21 @@ final class SessionWindow {
    */
   SessionWindow(int sizeMax) {
     this.sizeMax = sizeMax;
+    this.size = sizeMax;
   }
 
   /** Returns whether another call may be sent: the window is not full, and no resend is pending. */
   boolean isOpen() {
-    return resendFrom == NONE && (calls.isEmpty() || lastNumber - calls.firstKey() + 1 < sizeMax);
+    return resendFrom == NONE && lastNumber + 1 < end();
+  }
+
+  /** Returns the first number that is too far ahead of the oldest outstanding call to be sent. */
+  private long end() {
+    return acknowledgedBelow() + size;
+  }
+
+  private void grow() {
+    size = Math.min(size + 1, sizeMax);
   }
 
   /** Assigns the next number to a call. */
@@ -66,6 +84,7 @@ final class SessionWindow {
   /** Removes a call that received its result. */
   void completed(SessionCall call) {
     responses++;
+    grow();
     calls.remove(call.number);
   }
 
@@ -78,27 +97,34 @@ final class SessionWindow {
    * Schedules a resend, because the call's last attempt may have been lost.
    *
    * @param outOfOrder whether the cluster is missing an earlier call. If that happens twice, the
-   *     earlier call may have been lost undetected, so all calls are resent
+   *     earlier call may have been lost undetected, so all calls are resent, starting with one
    */
   void scheduleResend(SessionCall call, boolean outOfOrder) {
-    long from = outOfOrder && call.attempts() > 1 ? calls.firstKey() : call.number;
-    resendFrom = Math.min(resendFrom, from);
+    resendFrom = Math.min(resendFrom, call.number);
+    if (outOfOrder && call.attempts() > 1) {
+      resendFrom = calls.firstKey();
+      size = 1;
+    }
   }
 
   /**
-   * Returns the calls to resend now, in order, and clears the pending resend.
+   * Returns the calls to resend now, in order. Calls beyond the window remain scheduled.
    *
    * @param paused whether a delay has elapsed since the last attempt
    */
   List<SessionCall> due(boolean paused) {
+    if (paused) {
+      grow();
+    }
     if (resendFrom == NONE) {
       return List.of();
     }
-    List<SessionCall> due = new ArrayList<>(calls.tailMap(resendFrom).values());
+    long end = Math.max(resendFrom, end());
+    List<SessionCall> due = new ArrayList<>(calls.subMap(resendFrom, end).values());
     if (!due.isEmpty() && !paused && !due.getFirst().mayResendImmediately(responses)) {
       return List.of();
     }
-    resendFrom = NONE;
+    resendFrom = Objects.requireNonNullElse(calls.ceilingKey(end), NONE);
     return due;
   }
 }

@@ -19,11 +19,17 @@ import dev.balsa.node.sessions.SessionCommand.Numbered;
 import dev.balsa.node.sessions.SessionCommand.Open;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Rounds;
+import dev.balsa.testing.Seeds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests a client session against a node whose responses and failures the test controls. */
 class ClientSessionTest {
@@ -196,6 +202,80 @@ class ClientSessionTest {
     assertThat(next).isCompletedWithValue(Bytes.utf8("3"));
     never.respond().completeExceptionally(unknown());
     assertThat(pending).isEmpty();
+  }
+
+  static LongStream seeds() {
+    return Seeds.take(20);
+  }
+
+  /** A proxy delivers the calls in any order. No time passes, so the resends need no tick. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void reorderingCostsFewEntriesPerCommand(long seed) {
+    var random = new SplittableRandom(seed);
+    ClientSession wide = wideSession();
+    List<String> commands = new ArrayList<>();
+    for (int burst = 0; burst < 3; burst++) {
+      for (int left = random.nextInt(100, 400); left > 0; left--) {
+        commands.add("c" + commands.size());
+        var unused = wide.propose(Bytes.utf8(commands.getLast()));
+      }
+      while (!pending.isEmpty()) {
+        List<Pending> round = new ArrayList<>(pending);
+        pending.clear();
+        Collections.shuffle(round, random);
+        round.forEach(one -> one.respond().complete(apply(one.command())));
+      }
+    }
+    assertThat(machine.applied()).isEqualTo(commands);
+    assertThat(index).as("log entries").isLessThan(8L * commands.size());
+  }
+
+  @Test
+  void windowDoublesWithEachRoundOnceCallsArriveInOrder() {
+    ClientSession wide = wideSession();
+    shrinkWindow(wide);
+    List<Integer> rounds = new ArrayList<>();
+    for (int i = 0; i < 60; i++) {
+      var unused = wide.propose(Bytes.utf8("later"));
+    }
+    while (!pending.isEmpty()) {
+      rounds.add(pending.size());
+      for (int left = pending.size(); left > 0; left--) {
+        respond();
+      }
+    }
+    assertThat(rounds).containsExactly(2, 4, 8, 16, 32);
+  }
+
+  @Test
+  void shrunkenWindowStillDetectsLostCommand() {
+    shrinkWindow(session);
+    CompletableFuture<Bytes> later = propose("later");
+    pending.clear();
+    session.tick();
+    respondToAll();
+    session.tick();
+    respondToAll();
+    assertThat(later).isCompleted();
+  }
+
+  private ClientSession wideSession() {
+    SessionLimits limits = LIMITS.withResultsMax(1000);
+    return new ClientSession(
+        (command, timeout) -> submit(command), limits, TIMES, clock, SessionTicker.NONE);
+  }
+
+  /** Loses a command undetected, and the next one is rejected twice. Both are then in flight. */
+  private void shrinkWindow(ClientSession client) {
+    var lost = client.propose(Bytes.utf8("lost"));
+    respond();
+    pending.clear();
+    var next = client.propose(Bytes.utf8("next"));
+    respond();
+    respond();
+    client.tick();
+    assertThat(List.of(lost, next)).noneMatch(CompletableFuture::isDone);
   }
 
   @Test
