@@ -66,7 +66,12 @@ final class SessionCall extends CompletableFuture<Bytes> {
    * call has since received a response.
    */
   boolean mayResendImmediately(long responses) {
-    return attempts <= 1 || responses > responsesBefore;
+    return attempts <= 1 || responsesSinceSent(responses) > 0;
+  }
+
+  /** Returns how many of the session's responses have arrived since the last attempt. */
+  long responsesSinceSent(long responses) {
+    return responses - responsesBefore;
   }
 
   /** Returns whether an attempt without a response may have been applied. */

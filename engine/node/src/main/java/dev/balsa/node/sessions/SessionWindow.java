@@ -21,11 +21,19 @@ final class SessionWindow {
    * member that rejects everything.
    *
    * A proxy that balances single calls also reorders the resent ones, so only the first few of each
-   * round take effect, and n calls would cost about n * n / 4 log entries. When a resent call is
-   * out of order again, the window therefore shrinks to one call, and grows by one with each
-   * response, as in TCP's slow start (RFC 5681). It also grows with each tick, because only the
-   * rejection of a later call reveals that the first one was lost.
+   * round take effect, and n calls would cost about n * n / 4 log entries. When a call stays out
+   * of order, the window therefore shrinks to a multiple of what the last round has completed. It
+   * grows by one with each response, as in TCP's slow start (RFC 5681), and with each tick, because
+   * only the rejection of a later call reveals that the first one was lost.
    */
+
+  /**
+   * The attempts of one call that do not shrink the window. Each lost or rejected command before it
+   * can cost an attempt, and a smaller window would only delay the recovery from those.
+   */
+  private static final int ATTEMPTS_TOLERATED = 8;
+
+  private static final int CALLS_PER_RESPONSE = 4;
   private static final long NONE = Long.MAX_VALUE;
 
   private final int sizeMax;
@@ -97,13 +105,13 @@ final class SessionWindow {
    * Schedules a resend, because the call's last attempt may have been lost.
    *
    * @param outOfOrder whether the cluster is missing an earlier call. If that happens twice, the
-   *     earlier call may have been lost undetected, so all calls are resent, starting with one
+   *     earlier call may have been lost undetected, so all calls are resent
    */
   void scheduleResend(SessionCall call, boolean outOfOrder) {
-    resendFrom = Math.min(resendFrom, call.number);
-    if (outOfOrder && call.attempts() > 1) {
-      resendFrom = calls.firstKey();
-      size = 1;
+    long from = outOfOrder && call.attempts() > 1 ? calls.firstKey() : call.number;
+    resendFrom = Math.min(resendFrom, from);
+    if (outOfOrder && call.attempts() > ATTEMPTS_TOLERATED) {
+      size = (int) Math.min(1 + CALLS_PER_RESPONSE * call.responsesSinceSent(responses), sizeMax);
     }
   }
 

@@ -30,6 +30,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a client session against a node whose responses and failures the test controls. */
 class ClientSessionTest {
@@ -216,7 +217,7 @@ class ClientSessionTest {
     ClientSession wide = wideSession();
     List<String> commands = new ArrayList<>();
     for (int burst = 0; burst < 3; burst++) {
-      for (int left = random.nextInt(100, 400); left > 0; left--) {
+      for (int left = random.nextInt(200, 600); left > 0; left--) {
         commands.add("c" + commands.size());
         var unused = wide.propose(Bytes.utf8(commands.getLast()));
       }
@@ -228,7 +229,34 @@ class ClientSessionTest {
       }
     }
     assertThat(machine.applied()).isEqualTo(commands);
-    assertThat(index).as("log entries").isLessThan(8L * commands.size());
+    assertThat(index).as("log entries").isLessThan(20L * commands.size());
+  }
+
+  /** Each rejected command leaves a gap in the numbers, and the later ones are sent again. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 5, 30})
+  void rejectedCommandCostsAboutOneRound(int rejected) {
+    ClientSession wide = wideSession();
+    var unusedFirst = wide.propose(Bytes.utf8("first"));
+    respondToAll();
+    for (int gap = 0; gap < rejected; gap++) {
+      var unusedLarge = wide.propose(Bytes.utf8("too large"));
+      for (int i = 0; i < 20; i++) {
+        var unusedSmall = wide.propose(Bytes.utf8("small"));
+      }
+    }
+    int rounds = 0;
+    for (; !pending.isEmpty(); rounds++) {
+      for (int left = pending.size(); left > 0; left--) {
+        if (pending.element().command().utf8().endsWith("too large")) {
+          fail(false, notDone(Reason.TOO_LARGE));
+        } else {
+          respond();
+        }
+      }
+    }
+    assertThat(machine.applied()).hasSize(1 + 20 * rejected);
+    assertThat(rounds).isLessThanOrEqualTo(1 + rejected + rejected / 10);
   }
 
   @Test
@@ -266,15 +294,19 @@ class ClientSessionTest {
         (command, timeout) -> submit(command), limits, TIMES, clock, SessionTicker.NONE);
   }
 
-  /** Loses a command undetected, and the next one is rejected twice. Both are then in flight. */
+  /** Keeps losing a command undetected, so the next is rejected. Both are then in flight. */
   private void shrinkWindow(ClientSession client) {
     var lost = client.propose(Bytes.utf8("lost"));
     respond();
     pending.clear();
     var next = client.propose(Bytes.utf8("next"));
     respond();
-    respond();
-    client.tick();
+    for (int attempt = 2; attempt <= 9; attempt++) {
+      Pending last = pending.removeLast();
+      pending.clear();
+      last.respond().complete(apply(last.command()));
+      client.tick();
+    }
     assertThat(List.of(lost, next)).noneMatch(CompletableFuture::isDone);
   }
 
