@@ -262,7 +262,7 @@ class ClientSessionTest {
   @Test
   void windowDoublesWithEachRoundOnceCallsArriveInOrder() {
     ClientSession wide = wideSession();
-    shrinkWindow(wide);
+    loseFirstOfTwo(wide, 9);
     List<Integer> rounds = new ArrayList<>();
     for (int i = 0; i < 60; i++) {
       var unused = wide.propose(Bytes.utf8("later"));
@@ -277,8 +277,24 @@ class ClientSessionTest {
   }
 
   @Test
+  void fewRejectionsAndLongOutagesDoNotShrinkWindow() {
+    ClientSession wide = wideSession();
+    loseFirstOfTwo(wide, 8);
+    for (int i = 0; i < 60; i++) {
+      var unused = wide.propose(Bytes.utf8("later"));
+    }
+    for (int round = 0; round < 20; round++) {
+      assertThat(pending).hasSize(62);
+      while (!pending.isEmpty()) {
+        fail(false, notDone(Reason.NO_LEADER));
+      }
+      wide.tick();
+    }
+  }
+
+  @Test
   void shrunkenWindowStillDetectsLostCommand() {
-    shrinkWindow(session);
+    loseFirstOfTwo(session, 9);
     CompletableFuture<Bytes> later = propose("later");
     pending.clear();
     session.tick();
@@ -295,13 +311,13 @@ class ClientSessionTest {
   }
 
   /** Keeps losing a command undetected, so the next is rejected. Both are then in flight. */
-  private void shrinkWindow(ClientSession client) {
+  private void loseFirstOfTwo(ClientSession client, int rejections) {
     var lost = client.propose(Bytes.utf8("lost"));
     respond();
     pending.clear();
     var next = client.propose(Bytes.utf8("next"));
     respond();
-    for (int attempt = 2; attempt <= 9; attempt++) {
+    for (int attempt = 2; attempt <= rejections; attempt++) {
       Pending last = pending.removeLast();
       pending.clear();
       last.respond().complete(apply(last.command()));
