@@ -21,6 +21,9 @@ final class SessionCall extends CompletableFuture<Bytes> {
   /** True once the call has completed. Later responses are ignored. */
   boolean completed;
 
+  /** How often the call was out of order, less the earlier calls whose rejection explains that. */
+  int reorderings;
+
   private int attempts;
   private int inFlight;
   private long responsesBefore;
@@ -88,6 +91,7 @@ final class SessionCall extends CompletableFuture<Bytes> {
   void restart() {
     number = 0;
     attempts = 0;
+    reorderings = 0;
   }
 
   /** Records that the last attempt was definitely not applied. */
@@ -107,7 +111,10 @@ final class SessionCall extends CompletableFuture<Bytes> {
         ambiguous = true;
         resultDiscarded = true;
       }
-      case OUT_OF_ORDER -> rejected = outOfOrder();
+      case OUT_OF_ORDER -> {
+        reorderings++;
+        rejected = outOfOrder();
+      }
       case TOO_MANY_RESULTS, TOO_MANY_BYTES, TOO_MANY_SESSIONS -> rejected = full(reason);
     }
   }

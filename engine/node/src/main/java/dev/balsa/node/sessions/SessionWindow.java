@@ -28,10 +28,10 @@ final class SessionWindow {
    */
 
   /**
-   * The attempts of one call that do not shrink the window. Each lost or rejected command before it
-   * can cost an attempt, and a smaller window would only delay the recovery from those.
+   * How often one call may be out of order before the window shrinks. Each lost command before it
+   * has that effect too, and a smaller window would only delay the recovery from a loss.
    */
-  private static final int ATTEMPTS_TOLERATED = 8;
+  private static final int REORDERINGS_TOLERATED = 8;
 
   private static final int CALLS_PER_RESPONSE = 4;
   private static final long NONE = Long.MAX_VALUE;
@@ -99,6 +99,11 @@ final class SessionWindow {
   /** Removes a call that was abandoned. */
   void abandoned(SessionCall call) {
     calls.remove(call.number);
+    if (call.isUnretryable()) {
+      // The rejection is a response too, and its gap puts each later call out of order once.
+      grow();
+      calls.tailMap(call.number).values().forEach(later -> later.reorderings--);
+    }
   }
 
   /**
@@ -110,7 +115,7 @@ final class SessionWindow {
   void scheduleResend(SessionCall call, boolean outOfOrder) {
     long from = outOfOrder && call.attempts() > 1 ? calls.firstKey() : call.number;
     resendFrom = Math.min(resendFrom, from);
-    if (outOfOrder && call.attempts() > ATTEMPTS_TOLERATED) {
+    if (outOfOrder && call.reorderings > REORDERINGS_TOLERATED) {
       size = (int) Math.min(1 + CALLS_PER_RESPONSE * call.responsesSinceSent(responses), sizeMax);
     }
   }

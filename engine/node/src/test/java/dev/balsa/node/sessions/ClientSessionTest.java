@@ -235,7 +235,7 @@ class ClientSessionTest {
   /** Each rejected command leaves a gap in the numbers, and the later ones are sent again. */
   @ParameterizedTest
   @ValueSource(ints = {1, 5, 30})
-  void rejectedCommandCostsAboutOneRound(int rejected) {
+  void rejectedCommandCostsOneRound(int rejected) {
     ClientSession wide = wideSession();
     var unusedFirst = wide.propose(Bytes.utf8("first"));
     respondToAll();
@@ -256,7 +256,7 @@ class ClientSessionTest {
       }
     }
     assertThat(machine.applied()).hasSize(1 + 20 * rejected);
-    assertThat(rounds).isLessThanOrEqualTo(1 + rejected + rejected / 10);
+    assertThat(rounds).isLessThanOrEqualTo(1 + rejected);
   }
 
   @Test
@@ -290,6 +290,63 @@ class ClientSessionTest {
       }
       wide.tick();
     }
+    Pending overtaking = pending.removeLast();
+    pending.clear();
+    overtaking.respond().complete(apply(overtaking.command()));
+    wide.tick();
+    assertThat(pending).hasSize(62);
+  }
+
+  @Test
+  void occasionalReorderingKeepsWindowWide() {
+    ClientSession wide = wideSession();
+    for (int i = 0; i < 1000; i++) {
+      var unused = wide.propose(Bytes.utf8("write"));
+    }
+    respond();
+    int rounds = 0;
+    for (; !pending.isEmpty(); rounds++) {
+      List<Pending> round = new ArrayList<>(pending);
+      pending.clear();
+      if (round.size() > 50) {
+        Collections.swap(round, 49, 50);
+      }
+      // A log applies the whole round before the client receives a response.
+      List<Bytes> results = round.stream().map(one -> apply(one.command())).toList();
+      for (int i = 0; i < round.size(); i++) {
+        round.get(i).respond().complete(results.get(i));
+      }
+    }
+    assertThat(machine.applied()).hasSize(1000);
+    assertThat(rounds).isLessThanOrEqualTo(1000 / 50);
+  }
+
+  @Test
+  void shrunkenWindowGrowsDuringOutage() {
+    ClientSession wide = wideSession();
+    loseFirstOfTwo(wide, 9);
+    var third = wide.propose(Bytes.utf8("third"));
+    fail(false, notDone(Reason.NO_LEADER));
+    fail(false, notDone(Reason.NO_LEADER));
+    wide.tick();
+    assertThat(pending).hasSize(3);
+    respondToAll();
+    assertThat(third).isCompleted();
+  }
+
+  @Test
+  void rejectionsWidenShrunkenWindow() {
+    ClientSession wide = wideSession();
+    loseFirstOfTwo(wide, 9);
+    respondToAll();
+    for (int i = 0; i < 10; i++) {
+      var unused = wide.propose(Bytes.utf8("rejected"));
+      fail(false, notDone(Reason.MEMBER_DISK_FULL));
+    }
+    for (int i = 0; i < 60; i++) {
+      var unused = wide.propose(Bytes.utf8("later"));
+    }
+    assertThat(pending).hasSize(4 + 10);
   }
 
   @Test
