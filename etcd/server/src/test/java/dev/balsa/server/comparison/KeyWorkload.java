@@ -114,12 +114,18 @@ final class KeyWorkload {
     }
     switch (kind) {
       case 0 -> compact(keepsHistory ? compacted + 1 + random.below(20) : revision);
-      case 1, 2 ->
-          servers.call(
-              Comparison.ANONYMOUS, "Maintenance/HashKV", random.maybe(70, "revision:" + revision));
+      case 1, 2 -> hash(revision);
       default ->
           watches.add(
               new WatchPair(servers, random, random.chance(30) ? 0 : Math.max(0, revision)));
+    }
+  }
+
+  private void hash(long revision) {
+    String request = random.maybe(70, "revision:" + revision);
+    long hashed = request.isEmpty() || revision == 0 ? servers.revision() : revision;
+    if (!servers.known.avoidsHash(hashed, servers.clients(Comparison.ANONYMOUS).etcd())) {
+      servers.call(Comparison.ANONYMOUS, "Maintenance/HashKV", request);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.balsa.server.comparison;
 
+import dev.balsa.server.TextClient;
 import dev.balsa.server.TextClient.Response;
 import java.util.Map;
 import java.util.Set;
@@ -45,6 +46,20 @@ final class KnownDifferences {
     return occurred(
         "etcd returns the hash that it computed during the compaction",
         compactions.contains(revision));
+  }
+
+  /** Returns whether to skip a hash because its revision has replaced all keys with new ones. */
+  boolean avoidsHash(long revision, TextClient etcd) {
+    String all = "key:'\\000' range_end:'\\000' keys_only:true limit:1";
+    Response older =
+        etcd.call(
+            "KV/Range",
+            "%s revision:%d max_create_revision:%d".formatted(all, revision, revision - 1));
+    return occurred(
+        "etcd's hash overlooks a key that one transaction has deleted and created again",
+        older.number("count") > 0
+            && older.get("kvs.0.key").isEmpty()
+            && etcd.call("KV/Range", all + " revision:" + (revision - 1)).number("count") > 0);
   }
 
   /** Removes the fields that are allowed to differ from two unequal responses. */
