@@ -58,7 +58,7 @@ class SickMemberTest {
   void callOfAnInstanceThatIsCutOffEndsAtItsTimeout(long seed) {
     Random random = new Random(seed);
     try (var cluster = new TestCluster(3, seed, member -> member.requestTimeout(TIMEOUT))) {
-      int sick = (int) (cluster.leader() + seed) % 3 + 1;
+      int sick = Math.floorMod(cluster.leader() + seed, 3) + 1;
       BalsaMember member = cluster.member(sick);
       member.counter("a").add(1);
       cluster.isolate(sick);
