@@ -23,8 +23,10 @@ final class SessionWindow {
    * A proxy that balances single calls also reorders the resent ones, so only the first few of each
    * round take effect, and n calls would cost about n * n / 4 log entries. When a call stays out
    * of order, the window therefore shrinks to a multiple of what the last round has completed. It
-   * grows by one with each response, as in TCP's slow start (RFC 5681), and with each tick, because
-   * only the rejection of a later call reveals that the first one was lost.
+   * grows by one with each call that leaves it, like TCP's slow start (RFC 5681). A timeout counts
+   * too, or the window could stay filled with the oldest calls of a backlog, which have too little
+   * time left. It also grows with each tick, because only the rejection of a later call reveals
+   * that the first one was lost.
    */
 
   /**
@@ -98,10 +100,10 @@ final class SessionWindow {
 
   /** Removes a call that was abandoned. */
   void abandoned(SessionCall call) {
+    grow();
     calls.remove(call.number);
     if (call.isUnretryable()) {
-      // The rejection is a response too, and its gap puts each later call out of order once.
-      grow();
+      // The rejection leaves a gap, which puts each later call out of order once.
       calls.tailMap(call.number).values().forEach(later -> later.reorderings--);
     }
   }

@@ -349,6 +349,30 @@ class ClientSessionTest {
     assertThat(pending).hasSize(4 + 10);
   }
 
+  /** Otherwise the window of a backlog could hold only calls that have too little time left. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void timeoutsWidenShrunkenWindow(long seed) {
+    ClientSession wide = wideSession();
+    loseFirstOfTwo(wide, 9);
+    respondToAll();
+    int size = 4;
+    for (int round = new SplittableRandom(seed).nextInt(1, 8); round > 0; round--) {
+      for (int i = 0; i < size; i++) {
+        var unused = wide.propose(Bytes.utf8("too late"));
+      }
+      clock.advanceMillis(TIMES.timeouts().requestTimeoutMillis());
+      while (!pending.isEmpty()) {
+        fail(false, unknown());
+      }
+      size *= 2;
+    }
+    for (int i = 0; i < 1000; i++) {
+      var unused = wide.propose(Bytes.utf8("later"));
+    }
+    assertThat(pending).hasSize(size);
+  }
+
   @Test
   void shrunkenWindowStillDetectsLostCommand() {
     loseFirstOfTwo(session, 9);
