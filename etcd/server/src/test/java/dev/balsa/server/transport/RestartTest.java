@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.balsa.etcd.admin.ExplainRequest;
 import dev.balsa.etcd.client.AdminRpc;
@@ -201,7 +202,13 @@ class RestartTest {
       try (GrpcTestServer port = new GrpcTestServer(served)) {
         call(client, 1, "Watch/Watch", WATCH);
         client.await(DATA, 1);
+        // The member reports only changes that it has matched against the connection's watchers,
+        // for which it may have to read a table. An event on another stream shows that it has.
+        var create = WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("a"));
+        call(client, 3, "Watch/Watch", WatchRequest.newBuilder().setCreateRequest(create).build());
+        client.await(DATA, 3);
         port.client.call(Rpc.PUT, GrpcTestServer.putRequest("a", 1));
+        client.await(DATA, 3);
         port.client.call(Rpc.COMPACT, CompactionRequest.newBuilder().setRevision(2).build());
       }
       byte[] message = client.await(DATA, 1).payload().getBytes(ISO_8859_1);
