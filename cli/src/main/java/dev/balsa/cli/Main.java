@@ -117,7 +117,7 @@ public final class Main implements Callable<Integer> {
     if (reports && !words.contains("--json") && !words.contains("grade")) {
       System.setOut(wrapping(System.out, program));
     }
-    if (reports || List.of("put", "set", "get", "del", "log", "run").contains(words.getFirst())) {
+    if (reports || List.of("put", "get", "del", "log", "run").contains(words.getFirst())) {
       System.setErr(wrapping(System.err, program));
     }
   }
@@ -164,7 +164,7 @@ public final class Main implements Callable<Integer> {
   public static CommandLine commandLine(String command) {
     Main main = new Main();
     CommandLine line = new CommandLine(main);
-    Subcommands.addTo(line, command.equals("set") ? "put" : command);
+    Subcommands.addTo(line, command);
     line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
     line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Subcommands::render);
     line.setUsageHelpAutoWidth(true);
@@ -199,7 +199,7 @@ public final class Main implements Callable<Integer> {
       return ExitCode.USAGE.number();
     }
     int code = new CommandLine.RunLast().execute(parsed);
-    if (code != 0 && parsed.hasSubcommand() && !parsed.originalArgs().getFirst().equals("bench")) {
+    if (code != 0 && parsed.hasSubcommand()) {
       // Lab commands print their own error messages.
       printFaqHint(spec.commandLine().getErr(), Faq.of(ExitCode.of(code)));
     }

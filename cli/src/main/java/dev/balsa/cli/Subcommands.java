@@ -148,7 +148,6 @@ final class Subcommands {
               "check-history",
               "Check a recorded history for linearizability",
               () -> new CheckHistoryCommand()),
-          new Entry(Task.TEST, "bench", "Show how to run the benchmarks", () -> new BenchCommand()),
           new Entry(
               Task.HELP,
               "help",
@@ -183,17 +182,12 @@ final class Subcommands {
     for (Task task : Task.values()) {
       text.append("%n%s:%n".formatted(task.heading));
       for (Entry entry : ALL) {
-        if (entry.task == task && isVisible(help, entry.name)) {
+        if (entry.task == task) {
           String name = help.colorScheme().commandText("%-15s".formatted(entry.name)).toString();
           text.append("  %s%s%n".formatted(name, entry.summary));
         }
       }
     }
     return text.toString();
-  }
-
-  private static boolean isVisible(Help help, String name) {
-    CommandLine command = help.commandSpec().subcommands().get(name);
-    return command != null && !command.getCommandSpec().usageMessage().hidden();
   }
 }

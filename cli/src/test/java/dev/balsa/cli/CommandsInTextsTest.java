@@ -137,10 +137,10 @@ class CommandsInTextsTest {
     Path page = Path.of("page.md");
     assertThat(check(page, "./balsa get --local greeting", true, wrong)).isOne();
     assertThat(check(page, "$ balsa gte greeting", false, wrong)).isOne();
-    assertThat(check(page, "balsa set greeting", false, wrong)).isOne();
+    assertThat(check(page, "balsa put greeting", false, wrong)).isOne();
     assertThat(check(page, "balsa etcd --name a --rejion", false, wrong)).isOne();
     assertThat(wrong).hasSize(4);
-    assertThat(check(page, "balsa set", true, wrong)).isOne();
+    assertThat(check(page, "balsa put", true, wrong)).isOne();
     assertThat(check(page, "balsa lab … --base-port 18000", true, wrong)).isOne();
     assertThat(check(page, "balsa get KEY # reads it", false, wrong)).isOne();
     assertThat(check(page, "cat balsa.txt", false, wrong)).isZero();

@@ -17,16 +17,16 @@ class DecodedTextTest {
 
   @Test
   void rejectsReplacementCharacters() {
-    assertThat(DecodedText.rejection(List.of("set", "name", "caf\uFFFD\uFFFD"), "/tmp"))
+    assertThat(DecodedText.rejection(List.of("put", "name", "caf\uFFFD\uFFFD"), "/tmp"))
         .contains("caf\uFFFD\uFFFD", "No changes were made");
     assertThat(DecodedText.rejection(List.of("node"), "/tmp/\uFFFD")).contains("working directory");
-    assertThat(DecodedText.rejection(List.of("set", "name", "café", "名前"), "/tmp/ü")).isNull();
+    assertThat(DecodedText.rejection(List.of("put", "name", "café", "名前"), "/tmp/ü")).isNull();
   }
 
   @Test
   void checksArgumentFiles() throws Exception {
     Path file = directory.resolve("arguments");
-    Files.write(file, "set name caf\u00e9".getBytes(StandardCharsets.ISO_8859_1));
+    Files.write(file, "put name caf\u00e9".getBytes(StandardCharsets.ISO_8859_1));
     Run run = Run.of("@" + file);
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err()).contains("cannot be read", "balsa faq text-cannot-be-decoded");
@@ -36,7 +36,7 @@ class DecodedTextTest {
   @SystemTest
   void rejectsNonAsciiWithoutUtf8LocaleAndCreatesNoDirectory() throws Exception {
     // The shell produces the UTF-8 bytes, because this JVM's locale may not be able to.
-    assertThat(underC("exec \"$@\" \"$(printf 'caf\\303\\251')\"", "set", "name"))
+    assertThat(underC("exec \"$@\" \"$(printf 'caf\\303\\251')\"", "put", "name"))
         .startsWith("2\n")
         .contains("cannot be read", "No changes were made");
     String inNamed = "d=$(printf '\\303\\274'); mkdir -p \"$d\" && cd \"$d\" && exec \"$@\"";

@@ -39,7 +39,7 @@ class EtcdProcessTest {
     try {
       assertThat(awaitFirstLine(process, log))
           .endsWith("\"msg\":\"ready to serve client requests\"}");
-      assertThat(Run.client("set", "--endpoints", "127.0.0.1:" + ports.get(2), "k", "v").code())
+      assertThat(Run.client("put", "--endpoints", "127.0.0.1:" + ports.get(2), "k", "v").code())
           .isZero();
       process.toHandle().destroy();
       assertThat(process.waitFor()).isEqualTo(143);

@@ -93,8 +93,7 @@ class HelpTest {
             "Operate:",
             "  member ",
             "Test:",
-            "  simulate ")
-        .doesNotContain("bench");
+            "  simulate ");
     assertThat(help.lines()).allSatisfy(line -> assertThat(line).hasSizeLessThan(80));
     below(ROOT.getCommandSpec())
         .filter(command -> command.parent().parent() == null)
@@ -103,7 +102,7 @@ class HelpTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"''", "get", "set", "etcd", "member add"})
+  @CsvSource({"''", "get", "put", "etcd", "member add"})
   void helpCommandEqualsHelpOption(String command) {
     Run run = Run.of(("help " + command).strip().split(" "));
     assertThat(run.out()).startsWith("Usage: balsa");

@@ -35,7 +35,7 @@ class KeyCommandsTest {
 
   @Test
   void putsGetsAndDeletesKey() {
-    assertThat(fixture.run("set", "greeting", "hello wörld")).isEqualTo(new Run(0, "OK\n", ""));
+    assertThat(fixture.run("put", "greeting", "hello wörld")).isEqualTo(new Run(0, "OK\n", ""));
     assertThat(fixture.run("get", "greeting")).isEqualTo(new Run(0, "hello wörld\n", ""));
     assertThat(fixture.run("del", "greeting")).isEqualTo(new Run(0, "1\n", ""));
     assertThat(fixture.run("del", "greeting")).isEqualTo(new Run(0, "0\n", ""));
@@ -47,8 +47,8 @@ class KeyCommandsTest {
 
   @Test
   void prefixPrintsKeysAndValues() {
-    fixture.run("set", "p/1", "one");
-    fixture.run("set", "p/2", "two");
+    fixture.run("put", "p/1", "one");
+    fixture.run("put", "p/2", "two");
     assertThat(fixture.run("get", "--prefix", "p/").out()).isEqualTo("p/1\tone\np/2\ttwo\n");
     assertThat(fixture.run("get", "--prefix", "p/x")).isEqualTo(new Run(0, "", ""));
     assertThat(fixture.run("del", "--prefix", "p/").out()).isEqualTo("2\n");
@@ -56,7 +56,7 @@ class KeyCommandsTest {
 
   @Test
   void jsonIncludesAllFields() {
-    assertThat(fixture.run("set", "--json", "j", "\"v\"").out())
+    assertThat(fixture.run("put", "--json", "j", "\"v\"").out())
         .matches("\\{\"revision\":\\d+,\"term\":\\d+\\}\n");
     assertThat(fixture.run("get", "--json", "j").out())
         .matches(
@@ -70,7 +70,7 @@ class KeyCommandsTest {
 
   @Test
   void serializableReadReportsStaleness() {
-    fixture.run("set", "old", "v");
+    fixture.run("put", "old", "v");
     Run run = fixture.run("get", "--serializable", "old");
     assertThat(run.code()).isZero();
     assertThat(run.out()).isEqualTo("v\n");
@@ -88,7 +88,7 @@ class KeyCommandsTest {
 
   @Test
   void rejectedRequestExitsWith1AndReportsReason() {
-    Run run = fixture.run("set", "", "v");
+    Run run = fixture.run("put", "", "v");
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.err())
         .contains("Rejected: key is not provided.", "balsa faq the-request-was-rejected");
@@ -97,7 +97,7 @@ class KeyCommandsTest {
   @Test
   void statusListsReachableAndUnreachableMembers() throws IOException {
     String silent = "127.0.0.1:" + Ports.reserve();
-    fixture.run("set", "s", "v");
+    fixture.run("put", "s", "v");
     Run run = Run.client("status", "--endpoints", fixture.endpoint() + "," + silent);
     assertThat(run.code()).as(run.err()).isZero();
     assertThat(run.out().lines())
@@ -126,7 +126,7 @@ class KeyCommandsTest {
     for (String[] line :
         new String[][] {
           {"get", "--endpoints", silent, "x"},
-          {"set", "--endpoints", silent, "x", "y"},
+          {"put", "--endpoints", silent, "x", "y"},
           {"del", "--endpoints", silent, "x"},
           {"status", "--endpoints", silent}
         }) {

@@ -150,7 +150,7 @@ class LogCommandsTest {
   void readsLogOfRunningMember() throws IOException {
     try (Fixture fixture = Fixture.start(temp.resolve("live"))) {
       for (int i = 0; i < 5; i++) {
-        assertThat(fixture.run("set", "n", String.valueOf(i)).code()).isZero();
+        assertThat(fixture.run("put", "n", String.valueOf(i)).code()).isZero();
       }
       Run run = Run.of("log", "cat", fixture.directory.toString());
       assertThat(run.code()).as(run.err()).isZero();

@@ -18,7 +18,7 @@ final class LoginTest {
   @Test
   void commandsLogInWithUser(@TempDir Path directory) throws Exception {
     try (Fixture member = Fixture.start(directory)) {
-      assertEquals(0, member.run("set", "--user", "root:p:q", "k", "secret").code());
+      assertEquals(0, member.run("put", "--user", "root:p:q", "k", "secret").code());
       post(member, "user/add", "{'name':'root','password':'p:q'}");
       post(member, "user/grant", "{'user':'root','role':'root'}");
       post(member, "enable", "{}");

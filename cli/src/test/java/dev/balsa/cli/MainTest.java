@@ -38,13 +38,6 @@ class MainTest {
         .isEqualTo("2026-03-09 07:05:02.003 WARNING text%n".formatted());
   }
 
-  @Test
-  void benchPointsToSeparateScript() {
-    Run run = Run.of("bench", "far", "--seconds", "1");
-    assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).hasLineCount(1).contains("bin/bench far --seconds 1");
-  }
-
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -83,7 +76,7 @@ class MainTest {
         "gte x",
         "get",
         "get a b",
-        "set a",
+        "put a",
         "get --prefx a",
         "get --timeout x a",
         "get --timeout -1 a",

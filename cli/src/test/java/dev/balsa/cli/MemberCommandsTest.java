@@ -108,7 +108,7 @@ class MemberCommandsTest {
   @Test
   void membersAreAddedAndRemoved() throws Exception {
     try (Group group = new Group()) {
-      assertThat(group.run("set", "k", "v").code()).isZero();
+      assertThat(group.run("put", "k", "v").code()).isZero();
       invalidChangesAreRejectedWithAReason(group);
       aFollowerForwardsChanges(group);
       aMemberJoinsLeadsAndLeaves(group);
@@ -122,8 +122,8 @@ class MemberCommandsTest {
     try (Group first = new Group();
         Group second = new Group();
         ExecutorService thread = Executors.newSingleThreadExecutor()) {
-      assertThat(first.run("set", "k", "v").code()).isZero();
-      assertThat(second.run("set", "k", "v").code()).isZero();
+      assertThat(first.run("put", "k", "v").code()).isZero();
+      assertThat(second.run("put", "k", "v").code()).isZero();
       Future<?> returned =
           thread.submit(() -> {
             aRemovedNumberReturnsWithANewDirectory(first);
@@ -163,7 +163,7 @@ class MemberCommandsTest {
     assertThat(end.code()).isEqualTo(ExitCode.REMOVED);
     assertThat(end.text()).contains("Member 4 was removed from the cluster");
     group.running.remove(4L);
-    assertThat(group.run("set", "k", "w").code()).isZero();
+    assertThat(group.run("put", "k", "w").code()).isZero();
   }
 
   private void aRemovedNumberReturnsWithANewDirectory(Group group) throws Exception {

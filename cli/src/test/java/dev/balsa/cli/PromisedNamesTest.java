@@ -20,8 +20,9 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Fails if a name that scripts and clients may depend on disappears. With {@code -Dbalsa.update},
- * adds the new names to the list, but removes none.
+ * Fails unless the list has exactly the names that scripts and clients may depend on. With {@code
+ * -Dbalsa.update}, adds the new names to it, but removes none. {@code bin/check-api} compares the
+ * list with the released one.
  */
 final class PromisedNamesTest {
   private static final Path PROMISED =
@@ -30,7 +31,7 @@ final class PromisedNamesTest {
   private final Set<String> names = new TreeSet<>();
 
   @Test
-  void everyPromisedNameStillExists() throws IOException {
+  void listHasEveryNameAndEachStillExists() throws IOException {
     addCommand("balsa", Main.commandLine("").getCommandSpec());
     // ReferenceTest checks that these pages match the code.
     addRows("flags.md", "`(--[\\w-]+).*", "server flag $1");
@@ -44,7 +45,9 @@ final class PromisedNamesTest {
       promised.addAll(names);
       Files.writeString(PROMISED, String.join("\n", promised) + "\n");
     }
-    assertThat(promised).isNotEmpty();
+    assertThat(names.stream().filter(name -> !promised.contains(name)))
+        .as("new names; add them with -Dbalsa.update")
+        .isEmpty();
     promised.removeAll(names);
     assertThat(promised).as("removed names; see docs/reference/compatibility.md").isEmpty();
   }

@@ -124,8 +124,8 @@ class TlsCommandsTest {
         "--key",
         path("client.key")
       };
-      Run set = Run.client(line("set", tls, "greeting", "hello"));
-      assertThat(set.code()).as(set.err()).isZero();
+      Run put = Run.client(line("put", tls, "greeting", "hello"));
+      assertThat(put.code()).as(put.err()).isZero();
       tls[1] = "https://" + endpoint;
       Run get = Run.client(line("get", tls, "greeting"));
       assertThat(get.out()).as(get.err()).contains("hello");

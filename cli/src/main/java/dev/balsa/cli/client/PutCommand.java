@@ -19,7 +19,6 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "put",
-    aliases = "set",
     mixinStandardHelpOptions = true,
     description = "Writes a key. Returns once a majority of the members have stored it on disk.",
     footer = {

@@ -63,11 +63,7 @@ final class Suggestions {
 
   private static void collect(CommandSpec parent, List<CommandSpec> all) {
     List<CommandSpec> children =
-        parent.subcommands().values().stream()
-            .map(CommandLine::getCommandSpec)
-            .filter(child -> !child.usageMessage().hidden())
-            .distinct()
-            .toList();
+        parent.subcommands().values().stream().map(CommandLine::getCommandSpec).toList();
     all.addAll(children);
     children.forEach(child -> collect(child, all));
   }

@@ -135,7 +135,7 @@ class BackupCommandsTest {
   void everySourceStartsAtItsRevisionPlusTheOffset() throws IOException {
     String offset = "--revision-offset=1000";
     try (Fixture member = Fixture.start(directory.resolve("data"))) {
-      member.run("set", "k", "at revision 2");
+      member.run("put", "k", "at revision 2");
       String address = "127.0.0.1:" + member.ports.get(1);
       done("backup", path("backup"), "--data-dir", path("data"));
       done("snapshot", "save", path("file"), "--endpoints=" + address);
@@ -152,7 +152,7 @@ class BackupCommandsTest {
         .contains("will start at revision 1002 ");
     for (String name : List.of("live", "restored", "salvaged", "kept", "imported")) {
       try (Fixture member = Fixture.start(directory.resolve(name))) {
-        member.run("set", "k", "new");
+        member.run("put", "k", "new");
         JsonNode pair = JsonMapper.shared().readTree(member.run("get", "k", "--json").out());
         assertThat(pair.get("modRevision").asLong())
             .as(name)
@@ -165,8 +165,8 @@ class BackupCommandsTest {
   @SystemTest
   void importPrintsTheSizeThatCountsTowardTheQuota() throws Exception {
     try (Fixture member = Fixture.start(directory.resolve("data"))) {
-      member.run("set", "k", "only in the history");
-      member.run("set", "k", "current");
+      member.run("put", "k", "only in the history");
+      member.run("put", "k", "current");
       done("snapshot", "save", path("file"), "--endpoints=127.0.0.1:" + member.ports.get(1));
     }
     for (String offset : List.of("0", "1000")) {
@@ -192,8 +192,8 @@ class BackupCommandsTest {
   void restoreUndoesWriteAndImportBumpsRevision() throws IOException {
     long last;
     try (Fixture member = Fixture.start(directory.resolve("data"))) {
-      member.run("set", "k", "right");
-      member.run("set", "k", "wrong");
+      member.run("put", "k", "right");
+      member.run("put", "k", "wrong");
       last =
           JsonMapper.shared()
               .readTree(done("backup", path("backup"), "--data-dir", path("data"), "--json"))
@@ -219,7 +219,7 @@ class BackupCommandsTest {
         Fixture imported = Fixture.start(directory.resolve("imported"))) {
       assertThat(restored.run("get", "k").out()).isEqualTo("right\n");
       assertThat(imported.run("get", "k").out()).isEqualTo("wrong\n");
-      imported.run("set", "k", "new");
+      imported.run("put", "k", "new");
       JsonNode pair = JsonMapper.shared().readTree(imported.run("get", "k", "--json").out());
       assertThat(pair.get("modRevision").asLong()).isGreaterThan(1_000_000_000);
     }
@@ -229,12 +229,12 @@ class BackupCommandsTest {
   @SystemTest
   void backupRecoveryAndExportIncludeTables() throws IOException {
     try (Fixture member = Fixture.start(directory.resolve("data"), "--store-memory-bytes=0")) {
-      member.run("set", "a", "in a table");
+      member.run("put", "a", "in a table");
       assertThat(member.run("snapshot").code()).isZero();
       Await.until(
           "the snapshot",
           () -> LogScanner.of(member.directory.resolve("member")).files().sizeBytes() > 0);
-      member.run("set", "b", "later");
+      member.run("put", "b", "later");
       done("backup", path("backup"), "--data-dir", path("data"));
       assertThat(LogScanner.of(directory.resolve("backup")).files().sizeBytes()).isPositive();
       done("import", "--from=127.0.0.1:" + member.ports.get(1), "--data-dir", path("imported"));
@@ -270,7 +270,7 @@ class BackupCommandsTest {
     assertThat(backups.toFile().list()).hasSize(5);
     Path file;
     try (Fixture member = Fixture.start(directory.resolve("data"))) {
-      member.run("set", "k", "saved");
+      member.run("put", "k", "saved");
       String at = "--endpoints=127.0.0.1:" + member.ports.get(1);
       Run saved = Run.client("snapshot", "save", path("backups"), "--keep=2", "--json", at);
       file = Path.of(JsonMapper.shared().readTree(saved.out()).get("file").asString());
@@ -297,7 +297,7 @@ class BackupCommandsTest {
   @Test
   void importAndRestoreWarnOfExceededLimits() throws IOException {
     try (Fixture member = Fixture.start(directory.resolve("data"))) {
-      member.run("set", "k".repeat(70_000), "v");
+      member.run("put", "k".repeat(70_000), "v");
       done("snapshot", "save", path("file"), "--endpoints=127.0.0.1:" + member.ports.get(1));
     }
     assertThat(Run.of("import", path("file"), "--data-dir", path("server")).err())

@@ -137,7 +137,7 @@ class HostileEnvironmentTest {
       String endpoints = "--endpoints=" + cluster.member(1).endpoint();
       String timeout = "--timeout=" + Await.LONG_TIMEOUT.toSeconds();
 
-      assertThat(balsa(Map.of("LC_ALL", "C"), "set", endpoints, timeout, "name", "café 名前"))
+      assertThat(balsa(Map.of("LC_ALL", "C"), "put", endpoints, timeout, "name", "café 名前"))
           .isEqualTo("OK");
       assertThat(cluster.client(1).call(Rpc.RANGE, get("name").build()).getKvs(0).getValue())
           .isEqualTo(bytes("café 名前"));

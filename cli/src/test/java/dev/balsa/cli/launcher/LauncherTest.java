@@ -71,10 +71,10 @@ class LauncherTest {
   void passesArgumentsUnchanged() throws Exception {
     List<String> lines =
         checkout.run(
-            directory, "a checkout with ü/balsa", "set", "", "*", "two  spaces", "café", "$HOME");
+            directory, "a checkout with ü/balsa", "put", "", "*", "two  spaces", "café", "$HOME");
     int jar = lines.indexOf("<-jar>");
     assertThat(lines.subList(jar + 2, lines.size()))
-        .containsExactly("<set>", "<>", "<*>", "<two  spaces>", "<café>", "<$HOME>");
+        .containsExactly("<put>", "<>", "<*>", "<two  spaces>", "<café>", "<$HOME>");
   }
 
   @Test

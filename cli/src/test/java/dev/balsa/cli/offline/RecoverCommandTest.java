@@ -85,7 +85,7 @@ class RecoverCommandTest {
     String client = "127.0.0.1:" + ports.get(5);
     try (Running _ = start(1, all, ports, directory.resolve("1"));
         Running _ = start(2, all, ports, data)) {
-      assertThat(Run.client("set", "k", "kept", "--endpoints", client).code()).isZero();
+      assertThat(Run.client("put", "k", "kept", "--endpoints", client).code()).isZero();
       assertThat(recover(data, address).code()).isEqualTo(ExitCode.SECOND_COPY.number());
     }
 
@@ -137,7 +137,7 @@ class RecoverCommandTest {
     try (Running _ = start(1, all, ports, directory.resolve("1"));
         Running _ = start(3, all, ports, directory.resolve("3"))) {
       try (Running _ = start(2, all, ports, data)) {
-        assertThat(Run.client("set", "k", "before", "--endpoints", first).code()).isZero();
+        assertThat(Run.client("put", "k", "before", "--endpoints", first).code()).isZero();
         assertThat(Run.client("get", "k", "--endpoints", client).out()).isEqualTo("before\n");
       }
       try (Stream<Path> files = Files.list(data)) {
@@ -145,7 +145,7 @@ class RecoverCommandTest {
           Files.copy(file, copy.resolve(file.getFileName()));
         }
       }
-      assertThat(Run.client("set", "k", "after", "--endpoints", first).code()).isZero();
+      assertThat(Run.client("put", "k", "after", "--endpoints", first).code()).isZero();
       try (Running _ = start(2, all, ports, data)) {
         assertThat(Run.client("get", "k", "--endpoints", client).out()).isEqualTo("after\n");
       }
@@ -171,7 +171,7 @@ class RecoverCommandTest {
             InProcessMember.start(
                 InProcessMember.flags(1, peers, Ports.reserve(), directory.resolve("1")));
         Server _ = InProcessMember.start(flags)) {
-      assertThat(Run.client("set", "k", "kept", client).code()).isZero();
+      assertThat(Run.client("put", "k", "kept", client).code()).isZero();
     }
 
     Run inspected = Run.of("recover", "--data-dir=" + data);
@@ -220,7 +220,7 @@ class RecoverCommandTest {
     String clients = "127.0.0.1:" + ports.get(5) + ",127.0.0.1:" + ports.get(6);
     try (Running _ = start(2, all, ports, second);
         Running _ = start(3, all, ports, third)) {
-      assertThat(Run.client("set", "k", "kept", "--endpoints", clients).code()).isZero();
+      assertThat(Run.client("put", "k", "kept", "--endpoints", clients).code()).isZero();
       assertThat(Run.client("status", "--endpoints", clients).code()).isZero();
     }
     try (Running _ = start(3, all, ports, third)) {
@@ -250,7 +250,7 @@ class RecoverCommandTest {
                 third,
                 Balsa.builder().clusterName("two-2"))) {
       for (String client : List.of("127.0.0.1:" + ports.get(5), "127.0.0.1:" + ports.get(6))) {
-        assertThat(Run.client("set", "k", "again", "--endpoints", client).code()).isZero();
+        assertThat(Run.client("put", "k", "again", "--endpoints", client).code()).isZero();
       }
       for (String command : List.of("status", "explain")) {
         Run told = Run.client(command, "--endpoints", clients);

@@ -146,7 +146,7 @@ final class EtcdFixture implements AutoCloseable {
   }
 
   void put(String key, String value) {
-    run("set", key, value);
+    run("put", key, value);
   }
 
   String get(String key) {

@@ -163,7 +163,7 @@ class MonitoringTest {
     a.start().ready();
     a.put("k", "v");
     alarm(AlarmRequest.AlarmAction.ACTIVATE, AlarmType.CORRUPT);
-    assertThat(Run.client("set", "k", "refused", "--endpoints=127.0.0.1:" + a.clientPort).err())
+    assertThat(Run.client("put", "k", "refused", "--endpoints=127.0.0.1:" + a.clientPort).err())
         .contains("corrupt cluster");
     assertThat(a.get("k")).isEqualTo("v");
     alarm(AlarmRequest.AlarmAction.DEACTIVATE, AlarmType.CORRUPT);

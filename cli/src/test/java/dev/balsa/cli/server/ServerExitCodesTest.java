@@ -69,9 +69,9 @@ class ServerExitCodesTest {
   @SystemTest
   void rateLimitedClientGetsRetryDelay() throws IOException {
     try (Fixture fixture = Fixture.start(directory.resolve("data"), "--client-bytes", "64KiB")) {
-      assertThat(fixture.run("set", "k", "x".repeat(1_500_000)).code()).isZero();
+      assertThat(fixture.run("put", "k", "x".repeat(1_500_000)).code()).isZero();
       // The client would have to wait about 28 seconds, which is longer than its timeout.
-      Run rejected = fixture.run("set", "--timeout=10", "k", "v");
+      Run rejected = fixture.run("put", "--timeout=10", "k", "v");
       assertThat(rejected.code()).as(rejected.out()).isEqualTo(7);
       assertThat(rejected.err())
           .contains("client 127.0.0.1 is over its limit of 65536 bytes per second", "Try again");
