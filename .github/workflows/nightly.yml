@@ -19,7 +19,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-          fetch-depth: 0 # the API is compared with the previous tag
+          fetch-depth: 0 # for the comparison with the released commit
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -117,6 +117,7 @@ jobs:
           git config --system --add safe.directory "$GITHUB_WORKSPACE" # the runner owns the checkout, not root
       - uses: actions/checkout@v7
         with:
+          fetch-depth: 0 # for the comparison with the released commit
           persist-credentials: false
       - uses: actions/setup-java@v5
         with:

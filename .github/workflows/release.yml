@@ -43,7 +43,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-          fetch-depth: 0 # the API is compared with the previous tag
+          fetch-depth: 0 # for the comparison with the released commit
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
