@@ -24,6 +24,16 @@ export const arrowKeyHandler = buttons => event => {
   buttons[(buttons.indexOf(event.target) + way + buttons.length) % buttons.length].focus();
 };
 
+const DOUBLE_TAP_MILLIS = 350;
+/** The times of the last two taps. Not every browser counts them in the click event. */
+let tapTimes = [];
+addEventListener('touchend', ({ timeStamp }) => { tapTimes = [tapTimes.at(-1), timeStamp]; }, { passive: true });
+
+/** Returns a click handler that ignores the rest of a double click, which was aimed at whatever this control has replaced. */
+export const onSingleClick = handler => ({ detail, timeStamp }) => {
+  if (!(detail > 1 || detail && timeStamp - tapTimes[0] < DOUBLE_TAP_MILLIS)) handler();
+};
+
 /** Creates a row of buttons with a single tab stop. @param current the index of the button that is the tab stop */
 export function rowOf(attributes, current, buttons) {
   const all = buttons.map(({ text = '', look, ...button }, place) => html('button', { ...button, tabindex: place === current ? 0 : -1 }, text));

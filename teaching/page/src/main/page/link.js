@@ -1,13 +1,13 @@
 /*
  * Shareable links to a run. A link contains the seed, the timed actions, the displayed time and a verification digest.
  */
+import { RUN_MICROS_MAX } from './run.js';
 import { texts } from './texts.js';
 
 const VERSION = '1';
 const ACTIONS_MAX = 200;
 const CHARACTERS_MAX = 8192;
 const MEMBERS_ALLOWED = [3, 9];
-const MICROS_MAX = 600_000_000;
 const SEED_MAX = 2 ** 31 - 1;
 const SLEEP_MILLIS_MAX = 60_000;
 const POSITION_MAX = 999;
@@ -50,7 +50,7 @@ const isAscending = (ids, most) => ids.every((id, place) =>
 function actionOf(step, members) {
   const [micros, what, one, two, text] = step.split(',');
   if (!WORDS.includes(what)) fail('do', what, WORDS.join(', '));
-  const action = { micros: numberOf(micros, 'do', 0, MICROS_MAX), what };
+  const action = { micros: numberOf(micros, 'do', 0, RUN_MICROS_MAX), what };
   if (!FOR_ALL.includes(what)) action.one = numberOf(one, what, 1, members);
   if (BETWEEN_TWO.includes(what)) action.two = numberOf(two, what, 1, members);
   if (FOR_A_TIME.includes(what)) action.two = numberOf(two, what, 1, SLEEP_MILLIS_MAX);
@@ -78,6 +78,6 @@ export function runOf(link) {
   if (actions.some((action, place) => place && action.micros < actions[place - 1].micros)) fail('do', parts.do, '…');
   return {
     build: parts.build, seed: numberOf(parts.seed, 'seed', 0, SEED_MAX), members, actions,
-    at: numberOf(parts.at, 'at', 0, MICROS_MAX), digest: parts.is,
+    at: numberOf(parts.at, 'at', 0, RUN_MICROS_MAX), digest: parts.is,
   };
 }

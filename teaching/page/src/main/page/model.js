@@ -23,7 +23,7 @@ export const majorityOf = count => Math.floor(count / 2) + 1;
 export function unknownCluster(members) {
   const all = [null];
   for (const id of idsOf(members)) all[id] = unknownMember(id);
-  return { micros: 0, began: idsOf(members), members: all, cuts: {}, flights: [], losses: [], requests: [], stepDowns: 0, overwritten: 0 };
+  return { micros: 0, began: idsOf(members), members: all, cuts: {}, flights: [], losses: [], requests: [], stepDowns: 0, overwritten: 0, quorumLosses: 0 };
 }
 
 const unknownMember = id => ({
@@ -198,6 +198,8 @@ const CHANGES = {
     Object.assign(member, { running: false, paused: false, role: 'follower', leader: 0, explained: [], facts: { isSilent: line.why === 'silent' } });
     if (line.entries) read(member, line);
     else endLogAt(member, member.durable);
+    const voters = votersOf(state);
+    if (voters.includes(member.id) && voters.filter(id => state.members[id]?.running).length === majorityOf(voters.length) - 1) state.quorumLosses++;
   },
   state(state, line, member) {
     if (member.isReal) {

@@ -15,6 +15,7 @@ export class NodeControls {
     });
     byId('crash').addEventListener('click', () => this.crash());
     byId('cut').addEventListener('click', () => this.cut());
+    byId('mend').addEventListener('click', () => this.mend());
     byId('stop').addEventListener('click', () => this.acts({ what: 'interrupt', one: this.member.id }));
     byId('freeze').addEventListener('click', () =>
       this.acts({ what: this.member.paused ? 'resume' : 'pause', one: this.member.id }));
@@ -28,13 +29,13 @@ export class NodeControls {
 
   draw(state, chosen) {
     const member = state.members[chosen];
-    const others = membersOf(state).map(other => other.id).filter(id => id !== chosen);
-    const isCutOff = others.some(other => isCut(state, chosen, other));
-    Object.assign(this, { member, others, isCutOff, areManyCut: Object.keys(state.cuts).length > 2 * others.length });
+    const ids = membersOf(state).map(other => other.id);
+    const isolated = ids.filter(id => ids.length > 1 && ids.every(other => other === id || isCut(state, id, other)));
+    Object.assign(this, { member, isolated, others: ids.filter(id => id !== chosen), cuts: Object.keys(state.cuts) });
     byId('ask').textContent = texts.ask(chosen);
     byId('crash').firstElementChild.textContent = member.running ? texts.crash(chosen) : texts.start(chosen);
-    byId('cut').firstElementChild.textContent =
-      !isCutOff ? texts.cutOff(chosen) : this.areManyCut ? texts.mendAll : texts.reconnect(chosen);
+    byId('cut').firstElementChild.textContent = isolated.includes(chosen) ? texts.reconnect(chosen) : texts.cutOff(chosen);
+    byId('mend').hidden = !this.cuts.length;
     this.#drawReal();
   }
 
@@ -56,8 +57,16 @@ export class NodeControls {
     this.acts({ what: this.member.running ? 'kill' : 'start', one: this.member.id });
   }
 
+  /** Reconnecting a node leaves the other isolated nodes isolated, unless there are no others to connect it to. */
   cut() {
-    if (this.isCutOff && this.areManyCut) this.acts({ what: 'heal' });
-    else this.acts(...between(this.isCutOff ? 'mend' : 'cut', [this.member.id], this.others));
+    const { member: { id }, others, isolated } = this;
+    const connected = others.filter(other => !isolated.includes(other));
+    this.acts(...isolated.includes(id) ? between('mend', [id], connected.length ? connected : others) : between('cut', [id], others));
+  }
+
+  /** Real nodes have no action that restores all links. */
+  mend() {
+    const links = this.cuts.map(cut => cut.split('-').map(Number));
+    this.acts(...this.member.isReal ? links.map(([one, two]) => ({ what: 'mend', one, two })) : [{ what: 'heal' }]);
   }
 }

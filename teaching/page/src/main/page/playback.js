@@ -135,7 +135,7 @@ export class Playback {
     const next = this.follows ? run.presentAt(time) : this.now + millis * 1000 / this.pace;
     const reached = this.#advanceTo(next);
     if (next >= run.end && run.isLive) this.isAtPresent = true;
-    else if (next >= run.end && run.isWhole) this.pause();
+    else if (next >= run.end && (run.isWhole || run.isOver)) this.pause();
     this.draws(reached || !this.playing);
     if (reached) this.#reach();
     if (this.playing) this.#awaitFrame();
@@ -172,7 +172,7 @@ export class Playback {
     }
     const { length } = this.narration.sentences;
     const latest = this.run.end + SEARCHED_MICROS_MAX;
-    while (this.narration.sentences.length === length && this.run.end < latest) {
+    while (this.narration.sentences.length === length && this.run.end < latest && !this.run.isOver) {
       if (this.#advanceTo(this.run.end + STEP_MICROS)) this.#reach();
     }
     this.goTo(this.run.end);

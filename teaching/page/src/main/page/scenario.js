@@ -89,12 +89,10 @@ export function playUnseen(scenario, { run, states }) {
 /**
  * Plays steps with animation.
  * @param picks called with the target node of each action
- * @param then called after the last step
  */
-export function playWatched([step, ...others], playback, picks, then) {
+export function playWatched([step, ...others], playback, picks) {
   if (!step) {
-    playback.pause();
-    then();
+    playback.goTo(playback.now);
     return;
   }
   const [actionsOf, isOver] = step;
@@ -105,5 +103,5 @@ export function playWatched([step, ...others], playback, picks, then) {
   }
   const begun = playback.run.end;
   playback.play(news => isOver(playback.states.at(playback.run.end), { news, begun }),
-    () => playWatched(others, playback, picks, then));
+    () => playWatched(others, playback, picks));
 }

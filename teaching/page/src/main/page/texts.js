@@ -26,6 +26,7 @@ export const texts = {
   copyLink: 'Copy link',
   copied: 'Copied',
   inTheAddress: 'See the address bar',
+  unsaved: 'This browser does not let the page store anything. Your work lasts until you reload or close this tab, so save your files first.',
   play: 'Play',
   pause: 'Pause',
   slower: times => times === 1 ? 'real time' : `${times} times slower`,
@@ -36,6 +37,17 @@ export const texts = {
     `This link cannot be opened: “${part}” is “${String(value ?? '').slice(0, 40)}”, but the allowed values are ${allowed}. Ask for a new link.`,
   noSuchChapter: address => `This link cannot be opened: there is no chapter “${address.slice(0, 40)}”. The story starts from the beginning.`,
   runTooLongForLink: 'This run is too long for a link, which holds at most 200 actions. Go back to an earlier moment and copy the link there.',
+
+  keyNames: { ' ': 'space', ArrowLeft: '←', ArrowRight: '→' },
+  shortcuts: {
+    play: 'Play or pause', start: 'Start the lesson', step: 'Previous or next step', move: 'Previous or next move', event: 'Previous or next event',
+    select: 'Select a node', inspect: 'Inspect the selected node', message: 'Inspect the next message in flight',
+    timeout: 'Let the selected node’s timer expire', 'deliver-once': 'Deliver the messages in flight',
+    crash: 'Crash or restart the selected node', power: 'Crash or restart the selected node',
+    cut: 'Isolate or reconnect it', isolate: 'Isolate or reconnect it', ask: 'Send it a write', 'client-write': 'Send it a write',
+    lead: 'Transfer leadership to it', vote: 'Add it to the voters, or remove it', snapshot: 'Take a snapshot on it', join: 'Start a new node',
+    help: 'Show these shortcuts',
+  },
 
   roles: {
     server: 'server', follower: 'follower', learns: 'learner', out: 'not a member', 'pre-candidate': 'pre-candidate',
@@ -74,7 +86,6 @@ export const texts = {
   start: id => `Restart node ${id}`,
   cutOff: id => `Isolate node ${id}`,
   reconnect: id => `Reconnect node ${id}`,
-  mendAll: 'Heal the network',
   lead: id => `Make node ${id} leader`,
   giveVote: id => `Add ${id} to the voters`,
   takeVote: id => `Remove voter ${id}`,
@@ -113,7 +124,10 @@ export const texts = {
   opening: {
     firstLeader: ['With Raft, five servers act as one, even when some of them fail.', 'Click the leader to crash it.'],
     noLeader: ['There is no leader, so the servers wait for a timeout and then vote.', 'Watch the rings run down.'],
-    newLeader: ['The servers have elected a new leader, and the cluster carries on.', 'Now find out how it works.'],
+    newLeader: isOldLeaderStopped => ['The servers have elected a new leader, and the cluster carries on.',
+      isOldLeaderStopped ? 'Now click the old leader to restart it.' : 'Click a stopped server to restart it.'],
+    behind: (id, has, count) => [`Server ${id} is behind, so the new leader sends it what it has missed.`, `It has ${has} of the leader’s ${count} records.`],
+    caughtUp: ['Every server has caught up, and all five act as one again.', 'Now find out how it works.'],
     noMajority: ['Without a majority, Raft stops rather than risk a wrong answer.', 'Click a stopped server to restart it.'],
     start: 'Start the lesson',
   },
@@ -132,6 +146,11 @@ export const texts = {
     title: 'Free play',
     text: 'Select a node and crash it, isolate it or send it a write. Click a link to cut it. You can rewind the timeline and '
       + 'try something else.',
+    over: 'This run has reached its limit of 10 simulated minutes. Go back to an earlier moment, or start a new run.',
+    runs: 'Your runs',
+    run: number => `Run ${number}`,
+    newRun: 'Start a new run',
+    nextGoal: goal => goal ? `Goal: ${goal}.` : 'You have reached every goal.',
     canYou: 'Can you …',
     goals: [
       'Make a leader step down without crashing it',

@@ -16,19 +16,18 @@ function hearsLeader(state, member) {
 }
 
 export class MovePanel {
-  /** @param undoes called with the number of moves to undo */
-  constructor({ plays, undoes, chooses, inspects }) {
-    Object.assign(this, { plays, undoes, chooses, inspects });
+  constructor({ plays, undoes, restarts, chooses, inspects }) {
+    Object.assign(this, { plays, undoes, restarts, chooses, inspects });
   }
 
   /** @param mode `all` controls, only those to `undo`, or `none` */
-  draw(state, chosen, mode, played) {
+  draw(state, chosen, mode, played, isOwn) {
     const panel = byId('moves');
     const focused = panel.contains(document.activeElement) && document.activeElement.id;
     const { controls } = challengeTexts;
     const undo = html('div', { class: 'button-row' },
-      html('button', { id: 'undo', disabled: !played, onclick: () => this.undoes(1) }, controls.undo),
-      html('button', { id: 'start-over', disabled: !played, onclick: () => this.undoes(played) }, controls.startOver));
+      html('button', { id: 'undo', disabled: !played, onclick: this.undoes }, controls.undo),
+      html('button', { id: 'start-over', disabled: !played && isOwn, onclick: this.restarts }, controls.startOver));
     const parts = { all: () => [...this.#drawNode(state, state.members[chosen]), ...this.#drawNetwork(state, undo)], undo: () => [undo], none: () => [] };
     panel.replaceChildren(...parts[mode]());
     if (focused) (panel.querySelector(`[id="${focused}"]:enabled`) ?? panel.querySelector('button:enabled'))?.focus({ preventScroll: true });

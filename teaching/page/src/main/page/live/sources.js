@@ -1,4 +1,4 @@
-/* Switches between the event sources: simulated, live and recorded. */
+/* The buttons that switch between the sources, and the live and recorded tapes, by address. */
 import { byId, html, arrowKeyHandler } from '../dom.js';
 import { headOf, LIMITS, RecordingError, recordingOf } from './recording.js';
 import { Replay } from '../replay/replay.js';
@@ -27,13 +27,17 @@ async function* linesOf(response) {
   }
 }
 
+function tapeOf(text) {
+  const { head, lines } = recordingOf(text);
+  return head.replay ? new Replay(head, lines) : new Tape(head, lines);
+}
+
 export class Sources {
-  /**
-   * @param shows called with the tape to show, or with undefined for the simulation
-   * @param onError called with an error message
-   */
-  constructor({ shows, onError }) {
-    Object.assign(this, { shows, onError, tapes: { live: NOTHING, recorded: NOTHING } });
+  /** By address: the name of the `source`, the `tape`, and the `problem` that kept it from loading or has ended it. */
+  #feeds = new Map(['live', 'recorded'].map(source => [source, { source, tape: NOTHING }]));
+
+  constructor(router) {
+    this.router = router;
     this.buttons = Object.entries(liveTexts.sources).map(([name, text]) => html('button', {
       'data-source': name, onclick: () => this.choose(name),
     }, text));
@@ -48,82 +52,92 @@ export class Sources {
   }
 
   choose(name) {
-    this.name = name;
+    this.router.resume(name);
+  }
+
+  draw(name) {
     document.documentElement.dataset.source = name;
     for (const button of this.buttons) {
       button.setAttribute('aria-pressed', button.dataset.source === name);
       button.tabIndex = button.dataset.source === name ? 0 : -1;
     }
-    byId('motto').textContent = liveTexts.mottos[name];
-    this.shows(this.tapes[name]);
   }
 
-  /** Connects to the server if the fragment contains a key, and returns whether it does. */
-  open(address) {
+  /** Returns what an address shows, or undefined if it is simulated. The first use of a key connects to the server. */
+  feedAt(address) {
     const [, key] = ADDRESS_WITH_KEY.exec(address) ?? [];
-    if (!key) return false;
-    if (key !== this.key) {
-      this.key = key;
-      this.#listen();
+    if (key && !this.#feeds.has(address)) {
+      this.#feeds.set(address, { source: 'live', tape: NOTHING, key, isLoading: true });
+      this.#listen(address);
     }
-    return true;
+    return this.#feeds.get(address);
   }
 
-  async #listen() {
+  async #listen(address) {
+    const feed = this.#feeds.get(address);
+    const show = tape => {
+      Object.assign(feed, { tape, isLoading: false });
+      if (this.router.address === address) this.router.open(address);
+    };
     try {
-      const response = await fetch('events', { headers: { [KEY_HEADER]: this.key } });
+      const response = await fetch('events', { headers: { [KEY_HEADER]: feed.key } });
       if (!response.ok) throw new RecordingError(await response.text());
-      if (response.headers.get(SOURCE_HEADER) === 'recorded') this.openText(await response.text());
-      else await this.#follow(response);
+      if (response.headers.get(SOURCE_HEADER) === 'recorded') {
+        feed.source = 'recorded';
+        show(tapeOf(await response.text()));
+        return;
+      }
+      await this.#follow(response, show);
+      feed.problem = liveTexts.ended;
     } catch (error) {
-      this.onError(error instanceof RecordingError ? error.message : liveTexts.ended);
-      if (!this.name) this.choose('live');
+      feed.problem = error instanceof RecordingError ? error.message : liveTexts.ended;
     }
+    feed.isLoading = false;
+    if (this.router.address === address) this.router.changed();
   }
 
-  async #follow(response) {
+  async #follow(response, show) {
     const isReadOnly = response.headers.get(SOURCE_HEADER) === 'watched';
-    document.documentElement.classList.toggle('watched', isReadOnly);
     let tape;
     try {
       for await (const lines of linesOf(response)) {
         const isFirst = !tape;
         tape ??= Object.assign(new LiveTape(headOf(lines.shift())), { isReadOnly });
         tape.append(lines, performance.now());
-        if (isFirst) {
-          this.tapes.live = tape;
-          this.choose('live');
-        }
+        if (isFirst) show(tape);
       }
     } finally {
       tape?.finish();
     }
-    this.onError(liveTexts.ended);
   }
 
   /** Sends actions to the server, which applies them to real nodes. */
-  async act(actions) {
-    const response = await fetch('act', { method: 'POST', headers: { [KEY_HEADER]: this.key }, body: JSON.stringify(actions) });
-    this.onError(response.ok ? '' : await response.text());
+  async act({ key }, actions) {
+    const response = await fetch('act', { method: 'POST', headers: { [KEY_HEADER]: key }, body: JSON.stringify(actions) });
+    this.router.report(response.ok ? '' : await response.text());
   }
 
   /** Opens a file that the visitor selected. */
   async openFile(file) {
-    if (file.size > LIMITS.bytes) this.onError(liveTexts.badRecording.tooLarge(LIMITS.bytes));
+    if (file.size > LIMITS.bytes) this.router.report(liveTexts.badRecording.tooLarge(LIMITS.bytes));
     else this.openText(await file.text());
   }
 
   /** Shows a recording, or reports why it is invalid. */
   openText(text) {
+    const problem = this.load(text);
+    if (problem) this.router.report(problem);
+    else this.router.go('recorded');
+  }
+
+  /** Makes a recording the recorded source, and returns why it is invalid, if it is. */
+  load(text) {
     try {
-      const { head, lines } = recordingOf(text);
-      this.tapes.recorded = head.replay ? new Replay(head, lines) : new Tape(head, lines);
-      this.onError('');
-      this.choose('recorded');
+      this.#feeds.set('recorded', { source: 'recorded', tape: tapeOf(text) });
+      return '';
     } catch (error) {
       if (!(error instanceof RecordingError)) throw error;
-      this.onError(error.message);
-      if (!this.name) this.choose('recorded');
+      return error.message;
     }
   }
 }

@@ -1,6 +1,8 @@
 /* Replaces the story panel for a real cluster. Shows the members' state, diagnoses and the periods without a leader. */
 import { byId, html, rich } from '../dom.js';
 import { absenceOf, leaderOf, membersOf, placeOf } from '../model.js';
+import { TapeView } from './tape-view.js';
+import { Tape } from './tape.js';
 import { liveTexts } from './texts-live.js';
 import { behindOf, runs, verdictOf } from './verdict.js';
 
@@ -10,6 +12,8 @@ const AFTER_MICROS = 100_000;
 const OUTAGES_DRAWN_MAX = 4;
 const SLOW_SYNC_MICROS = 100_000;
 const SILENT_MILLIS = 1000;
+/** The minimum time for which a real message is visible, since it may arrive within one frame. */
+const FLIGHT_SEEN_MICROS = 250_000;
 
 const lengthOf = outage => outage.to - outage.from;
 
@@ -17,19 +21,68 @@ const lengthOf = outage => outage.to - outage.from;
 const longestOf = (outages, most) => [...outages].sort((one, other) => lengthOf(other) - lengthOf(one)).slice(0, most)
   .sort((one, other) => one.from - other.from);
 
-export class Watch {
-  isEarly = false;
+export class Watch extends TapeView {
+  /** Real sources need a wider range of speeds: messages take a millisecond, and recordings can span hours. */
+  speeds = [1000, 100, 25, 4, 1, 0.1, 0.01];
 
-  /** @param goesTo called with a time @param chooses called with a node ID @param opens called with a file */
-  constructor({ goesTo, chooses, opens }) {
-    Object.assign(this, { goesTo, chooses, opens });
+  accepts(address) {
+    return this.sources.feedAt(address)?.tape instanceof Tape;
+  }
+
+  /** Starts at an outage if there is one, since it is more interesting than the beginning. */
+  showTape(tape, micros) {
+    const { playback } = this;
+    playback.show(tape);
+    this.page.choose(tape.members[0]);
+    const [, outage] = playback.outages.ended;
+    if (tape.isLive) playback.follow();
+    else playback.goTo(micros ?? (outage ? (outage.from + outage.to) / 2 : 0));
+  }
+
+  get cursor() {
+    return this.playback.now;
+  }
+
+  get looks() {
+    const { isEmpty, isReadOnly } = this.playback.run;
+    return { empty: isEmpty, watched: isReadOnly };
+  }
+
+  /** Faster than real time, messages cannot be followed. */
+  get flightMicros() {
+    const { follows, slower } = this.playback;
+    return slower < 1 ? 0 : FLIGHT_SEEN_MICROS / (follows ? 1 : slower);
+  }
+
+  get mayAct() {
+    return !this.playback.run.isWhole && !this.playback.run.isReadOnly;
+  }
+
+  get shortcuts() {
+    return this.playback.run.isEmpty ? {} : super.shortcuts;
+  }
+
+  act(actions) {
+    this.playback.follow();
+    this.sources.act(this.feed, actions);
+  }
+
+  draw() {
+    this.drawn = undefined;
+  }
+
+  #playFrom(micros) {
+    this.playback.goTo(micros);
+    this.playback.play();
   }
 
   /** Redraws the panel if its content has changed. */
-  check(state, playback) {
+  check(state) {
+    const { playback } = this;
     const { now, outages } = playback;
     if (playback.run.isEmpty) {
-      this.#drawEmpty();
+      if (this.feed.isLoading) byId('story').replaceChildren();
+      else this.#drawEmpty();
       return;
     }
     this.run = playback.run;
@@ -41,7 +94,7 @@ export class Watch {
     const members = membersOf(state).map(member => this.#factsOf(member, leaderOf(state), placeOf(state, member.id) !== 'votes'));
     const why = verdict.tone === 'good' ? undefined : this.#whyOf(state);
     const is = JSON.stringify([verdict, drawn.map(each => ({ ...each, to: Math.floor(each.to / 1e5) })), members, why]);
-    if (is === this.drawn && byId('story').querySelector('.verdict')) return;
+    if (is === this.drawn) return;
     this.drawn = is;
     const place = [...byId('story').querySelectorAll('button')].indexOf(document.activeElement);
     byId('story').replaceChildren(
@@ -74,7 +127,7 @@ export class Watch {
       html('h3', {}, html('b', {}, withoutLeader),
         html('span', {}, drawn.length ? inAll(all.reduce((sum, each) => sum + lengthOf(each), 0), all.length, drawn.length) : never)),
       html('ul', { class: 'outages' }, ...drawn.map(({ from, to, why: [key, ...facts], isHere }) => html('li', {}, html('button', {
-        class: isHere ? 'here' : '', onclick: () => this.goesTo(Math.max(0, from - BEFORE_MICROS)),
+        class: isHere ? 'here' : '', onclick: () => this.#playFrom(Math.max(0, from - BEFORE_MICROS)),
       }, html('b', {}, liveTexts.span(to - from)), html('span', {}, this.run.texts.outages[key](...facts)), html('i', {}, liveTexts.at(from)))))),
     ];
   }
@@ -102,17 +155,17 @@ export class Watch {
     return [
       html('h3', {}, html('b', {}, this.run.texts.members)),
       html('ul', { class: 'members' }, ...inOrder.map(({ id, name, look, sayings, isOrdinary }) => html('li', {}, html('button', {
-        class: isOrdinary ? 'ordinary' : '', onclick: () => this.chooses(id),
+        class: isOrdinary ? 'ordinary' : '', onclick: () => this.page.choose(id),
       }, html('b', {}, name), html('span', {}, [liveTexts.memberIs[look], ...sayings].join(', ')))))),
     ];
   }
 
   /** Explains how to open a live cluster or a recording. */
   #drawEmpty() {
-    const isLive = document.documentElement.dataset.source === 'live';
+    const isLive = this.source === 'live';
     const { title, text, choose, ways } = isLive ? liveTexts.noLive : liveTexts.noRecording;
     const file = html('input', {
-      type: 'file', accept: '.ndjson', class: 'unseen', onchange: event => this.opens(event.target.files[0]),
+      type: 'file', accept: '.ndjson', class: 'unseen', onchange: event => this.sources.openFile(event.target.files[0]),
     });
     byId('story').replaceChildren(
       html('p', { class: 'verdict none' }, liveTexts.tones.none),

@@ -12,6 +12,9 @@ function buildProofs() {
   const TIMEOUT_MILLIS = 320;
   /** A command of this size fills an AppendEntries request, so the entry after it travels separately. */
   const FULL_MESSAGE_BYTES = 1000;
+  /** Longer than a heartbeat takes to be sent and to arrive. */
+  const STALL_MILLIS = 100;
+  const STALLS_MAX = 20;
   const UNCOMMITTED = ['pho', 'dal', 'pie', 'ham', 'egg', 'bun'];
 
   const wait = millis => [nothing, millisPass(millis)];
@@ -22,7 +25,17 @@ function buildProofs() {
   const crashFollowers = count => state => kill(followers(state, count).map(id => state.members[id]));
   const isolateLeader = companions => state => cutOff(state, [leaderOf(state).id, ...followers(state, companions)]);
   const pause = (ids, millis) => ids.map(one => ({ what: 'pause', one, two: millis }));
-  const stallLeader = [state => pause([leaderOf(state).id], 450), aLeaderIsElected];
+  const pausedNode = state => membersOf(state).find(member => member.paused);
+  const isReplaced = state => !leaderOf(state).paused && countOf(state, member => member.commit === leaderOf(state).last) === 4;
+  const extendPause = state => pause([pausedNode(state).id], STALL_MILLIS);
+  /* An election can take several rounds, so the pause is extended until the successor has committed an entry. */
+  const stallLeader = [
+    [state => pause([leaderOf(state).id], STALL_MILLIS), millisPass(1)],
+    ...Array(STALLS_MAX).fill([
+      state => isReplaced(state) ? [] : extendPause(state), (state, progress) => isReplaced(state) || millisPass(STALL_MILLIS - 10)(state, progress),
+    ]),
+  ];
+  const resume = [nothing, state => !pausedNode(state) && settled(state)];
   const writeMany = state => UNCOMMITTED.flatMap(value => writes(value)(state));
   const isRejected = (state, { news }) => news.some(line => line.kind === 'refused');
   const isApplied = value => member => lunchOf(member) === value;
@@ -75,7 +88,8 @@ function buildProofs() {
     },
     'higher-term': {
       before: withValue,
-      play: [stallLeader, [nothing, state => everyNode(state, member => !member.paused) && settled(state)]],
+      /* Without the cut, the RequestVote messages that waited for the old leader would depose it. */
+      play: [[isolateLeader(0), millisPass(1)], ...stallLeader, [state => [...heal(), ...extendPause(state)], millisPass(1)], resume],
       holds: oldLeaderFollows,
     },
     'leader-restarts': {
@@ -207,7 +221,7 @@ function buildProofs() {
     },
     'timing': {
       before: withValue,
-      play: [stallLeader, stallLeader, [nothing, state => everyNode(state, member => !member.paused) && settled(state)]],
+      play: [...stallLeader, resume, ...stallLeader, resume],
       holds: (state, before) => leaderOf(state).term >= leaderOf(before).term + 2 && nodesApplied('soup', 5)(state),
     },
     'lost-response': {

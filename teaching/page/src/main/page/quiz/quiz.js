@@ -1,14 +1,19 @@
-/* The quiz: ten questions drawn at random, each with a demonstration. The best attempt is remembered and can be saved. */
-import { byId, html, rich, rowOf } from '../dom.js';
-import { recall, remember } from '../memory.js';
+/* The quiz: ten questions drawn at random, each with a demonstration. All tabs share the current attempt and the best one. */
+import { html, onSingleClick, rich, rowOf } from '../dom.js';
 import { leaderOf } from '../model.js';
 import { QUESTIONS } from './questions.js';
 import { openScenario, playWatched } from '../scenario.js';
+import { showEndOf } from '../story/script.js';
+import { CHAPTERS, FIRST_WITH_LOGS } from '../story/story.js';
 import { quizTexts } from './texts-quiz.js';
+import { View } from '../view.js';
+import { work } from '../work.js';
 
 const ASKED = 10;
 const RESULT_SCHEMA = 2;
 const RESULT_KEY = 'balsa-quiz';
+const ATTEMPT_KEY = 'balsa.quiz-attempt';
+const QUESTION_KEY = 'balsa.question';
 
 function shuffled(all) {
   const left = [...all];
@@ -22,79 +27,101 @@ const scoreOf = ({ items }) =>
 const isCorrect = question => question.chosen === question.correct;
 const feedbackOn = question => isCorrect(question) ? quizTexts.correct : quizTexts.incorrect;
 
-/** On a phone, the text that appears below the options would be off screen. */
-const revealFeedback = id => byId(id).scrollIntoView({ block: 'nearest' });
+/** Returns an attempt in the format of quiz.json. */
+const resultOf = asked => ({ schema: RESULT_SCHEMA, items: asked.map(({ id, chosen }) => ({ id, answer: chosen })) });
+
+const isWholeAttempt = items => Array.isArray(items) && items.length === ASKED && items.every(item => item?.id);
 
 /** Returns the best attempt so far in the format of quiz.json, or undefined. */
 function bestResult() {
-  try {
-    const result = JSON.parse(recall(RESULT_KEY));
-    return result?.schema === RESULT_SCHEMA && result.items.length === ASKED ? result : undefined;
-  } catch {
-    return undefined;
-  }
+  const result = work.browser.value(RESULT_KEY);
+  return result?.schema === RESULT_SCHEMA && isWholeAttempt(result.items) ? result : undefined;
 }
 
-export class Quiz {
-  /** @param changed called when the quiz must be redrawn @param picks called with the target node of an action */
-  constructor({ playback, picks, changed }) {
-    Object.assign(this, { playback, picks, changed });
-    this.#begin();
+const saveAttempt = asked => work.browser.setText(ATTEMPT_KEY, JSON.stringify(asked.map(({ id, shown, chosen }) => ({ id, shown, chosen }))));
+
+function newAttempt() {
+  const asked = shuffled(QUESTIONS).slice(0, ASKED).map(question => ({ ...question, shown: shuffled(Object.keys(question.options)) }));
+  saveAttempt(asked);
+  return asked;
+}
+
+/** Returns the saved attempt, or a new one if there is none or if another version of the page asked other questions. */
+function currentAttempt() {
+  const saved = work.browser.value(ATTEMPT_KEY);
+  const asked = isWholeAttempt(saved) && saved.map(item => ({ ...QUESTIONS.find(({ id }) => id === item.id), ...item }));
+  const isKnown = ({ options, shown }) => options && `${Object.keys(options).sort()}` === `${[...shown].sort()}`;
+  return asked && asked.every(isKnown) ? asked : newAttempt();
+}
+
+/** Returns the index of the first question without an answer, or that of the score. */
+const firstOpenOf = asked => [...asked, {}].findIndex(({ chosen }) => chosen === undefined);
+
+export class Quiz extends View {
+  part = 'quiz';
+
+  get address() {
+    return 'quiz';
   }
 
-  #begin() {
-    this.place = 0;
-    this.asked = shuffled(QUESTIONS).slice(0, ASKED).map(question =>
-      ({ ...question, shown: shuffled(Object.keys(question.options)), chosen: undefined }));
+  get looks() {
+    return { quiz: true, demonstrating: Boolean(this.demonstrated) };
   }
 
-  get isOver() {
-    return this.place === this.asked.length;
+  open() {
+    this.#show(work.tab.value(QUESTION_KEY) ?? firstOpenOf(currentAttempt()));
   }
 
-  /** Returns this attempt in the format of quiz.json. */
-  get result() {
-    return { schema: RESULT_SCHEMA, items: this.asked.map(({ id, chosen }) => ({ id, answer: chosen })) };
-  }
-
-  #answer(question, chosen) {
-    question.chosen = chosen;
-    this.changed();
-    revealFeedback('why');
+  #show(place) {
+    Object.assign(this, { place, demonstrated: undefined });
+    work.tab.setText(QUESTION_KEY, `${place}`);
+    this.page.choose(showEndOf(CHAPTERS[FIRST_WITH_LOGS], this.playback).leader);
   }
 
   #goTo(place) {
-    Object.assign(this, { place, demonstrated: undefined });
-    this.playback.pause();
-    if (this.isOver) {
-      const best = bestResult();
-      if (!best || scoreOf(this.result) >= scoreOf(best)) remember(RESULT_KEY, JSON.stringify(this.result));
-    }
-    this.changed();
+    this.#show(place);
+    this.#changed('.go');
+  }
+
+  #changed(focused) {
+    this.page.router.changed();
+    this.focus(focused);
     scrollTo(0, 0);
   }
 
-  /** Plays the run that demonstrates the answer. */
-  #show(question) {
-    const { proof } = question;
-    this.demonstrated = question;
-    this.changed();
-    revealFeedback('demonstration');
-    openScenario(proof, this.playback);
-    this.picks(leaderOf(this.playback.state)?.id ?? 1);
-    playWatched(proof.play, this.playback, this.picks, () => this.changed());
+  /** The first answer counts, even if another tab gave it. */
+  #answer({ id }, chosen) {
+    const asked = currentAttempt();
+    if (asked[this.place].id === id) asked[this.place].chosen ??= chosen;
+    saveAttempt(asked);
+    const [result, best] = [resultOf(asked), bestResult()];
+    if (firstOpenOf(asked) === ASKED && (!best || scoreOf(result) >= scoreOf(best))) work.browser.setText(RESULT_KEY, JSON.stringify(result));
+    this.#changed('.go');
   }
 
+  /** Plays the run that demonstrates the answer. */
+  #demonstrate({ id, proof }) {
+    const { playback, page } = this;
+    this.demonstrated = id;
+    openScenario(proof, playback);
+    page.choose(leaderOf(playback.state)?.id ?? 1);
+    playWatched(proof.play, playback, page.choose);
+    this.#changed('.go');
+  }
+
+  /** Another tab may have begun a new attempt, in which the question that this tab showed cannot be reached yet. */
   draw() {
-    return this.isOver ? this.#drawResult() : this.#drawQuestion(this.asked[this.place]);
+    this.asked = currentAttempt();
+    const place = Math.min(this.place, firstOpenOf(this.asked));
+    if (place < this.place || this.demonstrated && this.demonstrated !== this.asked[place].id) this.#show(place);
+    this.drawPanel(this.drawParts(), this.#drawPlaces(), ...place === ASKED ? this.#drawResult() : this.#drawQuestion(this.asked[place]), ...this.#drawBest());
   }
 
   #drawPlaces() {
-    const last = this.asked.findIndex(({ chosen }) => chosen === undefined);
     return rowOf({ class: 'places' }, this.place, this.asked.map((question, place) => ({
       'aria-label': quizTexts.place(place + 1, question.chosen && feedbackOn(question)),
       look: !question.chosen ? '' : isCorrect(question) ? 'done' : 'done wrong',
-      disabled: last >= 0 && place > last,
+      disabled: place > firstOpenOf(this.asked),
       onclick: () => this.#goTo(place),
     })));
   }
@@ -103,13 +130,12 @@ export class Quiz {
     const { chosen, correct, options } = question;
     const isAnswered = chosen !== undefined;
     return [
-      this.#drawPlaces(),
       html('h2', { class: 'question', tabindex: -1 }, question.question),
       html('div', { class: 'answers', role: 'group', 'aria-label': question.question }, ...question.shown.map(option => html('button', {
         class: `${option === chosen ? 'chosen' : ''} ${isAnswered && option === correct ? 'right' : ''}`,
         /* The explanation needs the space of the other options. */
         hidden: isAnswered && option !== chosen && option !== correct,
-        disabled: isAnswered, onclick: () => this.#answer(question, option),
+        disabled: isAnswered, onclick: onSingleClick(() => this.#answer(question, option)),
       }, options[option]))),
       ...isAnswered ? this.#drawWhy(question) : [html('p', { class: 'hint' }, quizTexts.hint)],
     ];
@@ -119,26 +145,32 @@ export class Quiz {
     const verdict = html('b', { class: isCorrect(question) ? 'yes' : 'no' }, feedbackOn(question));
     return [
       html('p', { class: 'why', id: 'why' }, verdict, ' ', ...rich(question.why), ` (${question.source})`),
+      ...this.demonstrated ? [html('p', { class: 'hint', id: 'demonstration' }, question.run)] : [],
       html('div', { class: 'ways' },
-        html('button', { class: 'go', 'aria-describedby': 'why', onclick: () => this.#goTo(this.place + 1) },
+        html('button', { class: 'go', 'aria-describedby': 'why', onclick: onSingleClick(() => this.#goTo(this.place + 1)) },
           this.place + 1 < this.asked.length ? quizTexts.next : quizTexts.finish),
-        html('button', { class: 'other', id: 'proof', onclick: () => this.#show(question) }, quizTexts.show)),
-      ...this.demonstrated === question ? [html('p', { class: 'hint', id: 'demonstration' }, question.run)] : [],
+        html('button', { class: 'other', id: 'proof', onclick: onSingleClick(() => this.#demonstrate(question)) }, quizTexts.show)),
     ];
   }
 
   #drawResult() {
-    const score = scoreOf(this.result);
-    const best = bestResult() ?? this.result;
-    const file = `data:application/json,${encodeURIComponent(`${JSON.stringify(best, null, 2)}\n`)}`;
+    const score = scoreOf(resultOf(this.asked));
+    const again = () => {
+      newAttempt();
+      this.#goTo(0);
+    };
     return [
-      this.#drawPlaces(),
       html('h2', { class: 'question score', tabindex: -1 }, quizTexts.score(score, ASKED)),
       html('p', {}, score === ASKED ? quizTexts.allCorrect : quizTexts.review),
-      html('p', {}, ...rich(quizTexts.best(scoreOf(best), ASKED))),
-      html('div', { class: 'ways' },
-        html('button', { class: 'go', onclick: () => { this.#begin(); this.#goTo(0); } }, quizTexts.again),
-        html('a', { class: 'other', download: 'quiz.json', href: file }, quizTexts.save)),
+      html('p', {}, quizTexts.submit),
+      html('div', { class: 'ways' }, html('button', { class: 'go', onclick: onSingleClick(again) }, quizTexts.again)),
     ];
+  }
+
+  #drawBest() {
+    const best = bestResult();
+    if (!best) return [];
+    const href = `data:application/json,${encodeURIComponent(`${JSON.stringify(best, null, 2)}\n`)}`;
+    return [html('div', { class: 'ways best' }, html('a', { class: 'other', download: 'quiz.json', href }, quizTexts.saveBest(scoreOf(best), ASKED)))];
   }
 }

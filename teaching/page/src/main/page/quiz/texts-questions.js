@@ -56,7 +56,7 @@ export const questionTexts = {
     correct: 'elections', source: inPaper('§5.1'),
     why: 'A new term begins when a node becomes a candidate. The election may fail, so a term can have no leader at all, and an election needs no crash: '
       + 'a slow node or network can trigger one.',
-    run: 'After a network fault, the term rises at least twice. No node crashes, and only one new leader is elected.',
+    run: 'The leader is cut off, and the others stall. The term rises at least twice, but no node crashes, and only one new leader is elected.',
   },
   'persistent-vote': {
     question: 'Why must a node write its vote to disk before it responds to RequestVote?',
@@ -95,7 +95,7 @@ export const questionTexts = {
     correct: 'step-down', source: inPaper('§5.1'),
     why: 'Terms act as a logical clock. A node that sees a higher term knows that it is out of date, so it updates its own term and '
       + 'becomes a follower, whatever its log contains.',
-    run: 'The leader is paused, and the other nodes elect a new one. The old leader resumes and becomes a follower.',
+    run: 'The leader is cut off and paused, and the others elect a new one. It resumes, receives AppendEntries, and becomes a follower.',
   },
   'leader-restarts': {
     question: 'The leader crashes, and another node is elected. What happens when the old leader restarts?',
@@ -308,7 +308,7 @@ export const questionTexts = {
     correct: 'availability', source: inPaper('§5.6'),
     why: 'Raft’s safety never depends on timing, but its availability does. A leader lasts only if its heartbeats arrive well within '
       + 'the election timeout.',
-    run: 'Each new leader stalls for longer than the election timeout and is replaced. The committed entry survives.',
+    run: 'Two leaders in turn stall for longer than the election timeout and are replaced. The committed entry survives.',
   },
   'lost-response': {
     question: 'A client sends a write, and the leader crashes before it responds. Will the write take effect?',

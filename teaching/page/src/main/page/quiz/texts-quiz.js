@@ -9,9 +9,8 @@ export const quizTexts = {
   finish: 'See your score',
   score: (correct, asked) => `${correct} of ${asked}`,
   allCorrect: 'You answered every question correctly.',
-  review: 'Select a question in the bar above to review its explanation and demonstration.',
-  best: (correct, asked) => `This browser remembers your best attempt, *${correct} of ${asked}*. To submit it, save quiz.json in your lab `
-    + 'directory.',
+  review: 'Select a question in the bar to review its explanation and demonstration.',
+  submit: 'To submit your best attempt, save quiz.json in your lab directory.',
+  saveBest: (correct, asked) => `Save quiz.json (best attempt: ${correct} of ${asked})`,
   again: 'Try again',
-  save: 'Save quiz.json',
 };

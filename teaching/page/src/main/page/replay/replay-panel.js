@@ -4,7 +4,9 @@ import { membersOf } from '../model.js';
 import { nodeFields } from '../picture/inspector.js';
 import { States } from '../states.js';
 import { texts } from '../texts.js';
-import { MOVE_MICROS } from './replay.js';
+import { TapeView } from '../live/tape-view.js';
+import { wayOf } from '../view.js';
+import { MOVE_MICROS, Replay } from './replay.js';
 import { replayTexts } from './texts-replay.js';
 
 /** A move plays this many times slower than its simulated time, unless that would take too long. */
@@ -26,15 +28,39 @@ function stateRowsOf(state) {
   ]);
 }
 
-export class ReplayPanel {
-  isEarly = false;
-
-  constructor(playback) {
-    this.playback = playback;
+export class ReplayPanel extends TapeView {
+  accepts(address) {
+    return this.sources.feedAt(address)?.tape instanceof Replay;
   }
 
-  /** Shows the end of a replay, which is the moment that the result describes. */
-  open(replay) {
+  get motto() {
+    return replayTexts.motto;
+  }
+
+  get looks() {
+    return { replay: true };
+  }
+
+  get cursor() {
+    return this.number;
+  }
+
+  get shortcuts() {
+    return { ...super.shortcuts, event: undefined, move: key => this.step(wayOf(key)) };
+  }
+
+  togglePlay() {
+    if (this.playback.playing) super.togglePlay();
+    else this.playAll();
+  }
+
+  /** The list has its size only once the layout is that of a replay. */
+  draw() {
+    this.#revealMove();
+  }
+
+  /** Starts at the end of a replay, which is the moment that the result describes. */
+  showTape(replay, shown = replay.moves.length - 1) {
     const { stage, passed, title, detail, cause, causeMove } = replay.result;
     Object.assign(this, { replay, number: undefined, earlier: new States(replay.lines, replay.members) });
     this.buttons = replay.moves.map(({ text }, number) => html('button', { onclick: () => this.#show(number) },
@@ -48,7 +74,7 @@ export class ReplayPanel {
         ? [html('p', {}, html('button', { id: 'cause', onclick: () => this.#show(causeMove) }, replayTexts.showCall(causeMove)))] : [],
       html('ol', { class: 'moves', 'aria-label': replayTexts.moves }, ...this.buttons.map(button => html('li', {}, button))));
     this.playback.show(replay);
-    this.#show(replay.moves.length - 1);
+    this.#show(shown);
   }
 
   /** Goes to the end of the previous move (-1), or plays the next one (1). */
@@ -107,7 +133,8 @@ export class ReplayPanel {
   }
 
   /** Draws the state and the output up to the moment that is shown. */
-  check(state, { now }) {
+  check(state) {
+    const { now } = this.playback;
     const printed = this.replay.moves[this.number].printed.filter(line => line.micros <= now);
     const row = ([name, values]) => html('tr', {}, html('th', { scope: 'row' }, name), ...values.map((value, place) =>
       html('td', {}, html(value === this.before.get(name)?.[place] || value === undefined ? 'span' : 'mark', {}, `${value ?? '–'}`))));

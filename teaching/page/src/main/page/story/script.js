@@ -68,3 +68,20 @@ export function scriptOf(chapter, raftCore, seed = SEED) {
   const steps = chapters.map(each => rehearsal.play(each)).at(-1);
   return { core: rehearsal.run.core, seed, members, actions: rehearsal.run.actions, steps };
 }
+
+const compiledScripts = new Map();
+
+/** Like `scriptOf`, but runs each chapter only once. */
+export function cachedScriptOf(chapter, raftCore) {
+  if (!compiledScripts.has(chapter)) compiledScripts.set(chapter, scriptOf(chapter, raftCore));
+  return compiledScripts.get(chapter);
+}
+
+export const showScript = ({ core, seed, members, actions }, micros, playback) => playback.open(seed, members, [...actions], micros, core);
+
+/** Shows the cluster as a chapter leaves it, and returns the facts of that moment. */
+export function showEndOf(chapter, playback) {
+  const script = cachedScriptOf(chapter, playback.core);
+  showScript(script, script.steps.at(-1).end, playback);
+  return script.steps.at(-1).facts;
+}

@@ -1,6 +1,6 @@
 /* The actions and checked claims of each chapter. script.js describes the format. */
 import { isCompleted, TRAVEL_MICROS } from '../clients.js';
-import { configurationOf, entryAt, majorityOf, membersOf, votersOf } from '../model.js';
+import { configurationOf, entryAt, membersOf, votersOf } from '../model.js';
 import {
   aLeaderIsElected, all, countOf, crashLeader, cutOff, everyNode, everyoneHas, followersOf, has, heal, isOnDisk, kill, lunchIs,
   lunchOf, millisPass, nothing, settled, startAll,
@@ -329,11 +329,3 @@ export const FIRST_WITH_LOGS = CHAPTERS.indexOf(replication);
 export const FIRST_WITH_TIMELINE = CHAPTERS.indexOf(leaderCrash);
 /** The chapter that ends in the state in which the first screen begins. */
 export const OPENING_CHAPTER = election;
-
-/** The goals of free play. Each is checked against the current state and the state in which free play began. */
-export const GOALS = [
-  (state, before) => state.stepDowns > before.stepDowns,
-  (state, before) => state.overwritten > before.overwritten,
-  state => votersOf(state).filter(id => state.members[id].running).length === majorityOf(votersOf(state).length) - 1,
-  (state, before, reached) => reached.has(2) && everyNode(state, member => member.running) && settled(state),
-];

@@ -192,6 +192,13 @@ public final class BrowserWorld {
     return Challenge.of(challenge).fault(student, moves).isEmpty();
   }
 
+  /** See {@link Challenge#keepsCredit}. The moves must have passed {@link #checkMoves}. */
+  @JSExport
+  public static boolean keepsCredit(
+      String challenge, String student, String moves, String version) {
+    return Challenge.of(challenge).keepsCredit(student, moves, version);
+  }
+
   /** Returns the number that identifies a student's starting state in links. */
   @JSExport
   public static int startId(String challenge, String student) {

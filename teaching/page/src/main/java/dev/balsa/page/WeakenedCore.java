@@ -109,16 +109,20 @@ final class WeakenedCore {
               "if (REMOVED || state.membership().isSoleVoter()) {"));
 
   private final Path sources;
+  private final Path challengeSources;
 
   /** Uses the sources of the package {@code dev.balsa.core} in the given checkout. */
   WeakenedCore(Path checkout) {
     this.sources = checkout.resolve("engine/core/src/main/java/dev/balsa/core");
+    this.challengeSources =
+        checkout.resolve("teaching/page/src/main/java/dev/balsa/page/challenge");
   }
 
-  /** Returns the version that solution links record: a checksum of the core's sources. */
+  /** Returns the version that links record: a checksum of the core and of the challenges. */
   String version() throws IOException {
     CRC32 checksum = new CRC32();
-    for (Path file : files(sources)) {
+    for (Path file :
+        Stream.concat(files(sources).stream(), files(challengeSources).stream()).toList()) {
       checksum.update(Files.readString(file).replace("\r", "").getBytes(UTF_8));
     }
     return HexFormat.of().toHexDigits((int) checksum.getValue());

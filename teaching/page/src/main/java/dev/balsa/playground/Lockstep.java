@@ -4,6 +4,7 @@ import dev.balsa.core.MemberState;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.Settings;
 import dev.balsa.core.safety.Violation;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -28,6 +29,7 @@ public final class Lockstep {
   private final World world;
   private final EventLines lines;
   private final StringBuilder unread = new StringBuilder();
+  private Consumer<WorldEvent> observer = event -> {};
 
   /**
    * Starts a cluster without a leader. Followers reject entries without hints, as in §5.3.
@@ -77,6 +79,11 @@ public final class Lockstep {
   /** Returns the simulated cluster. Call {@link #settle} after each request or fault. */
   public World world() {
     return world;
+  }
+
+  /** Reports all later events to an observer, after the step in which they occur. */
+  public void observe(Consumer<WorldEvent> newObserver) {
+    observer = newObserver;
   }
 
   /** Lets the members process their pending events without delivering any message. */
@@ -135,9 +142,14 @@ public final class Lockstep {
   }
 
   private void runUntil(long nanos) {
-    unread.append(lines.write(world.seen()));
+    publish(world.seen());
     while (world.nextNanos() <= nanos) {
-      unread.append(lines.write(world.step()));
+      publish(world.step());
     }
+  }
+
+  private void publish(List<WorldEvent> events) {
+    unread.append(lines.write(events));
+    events.forEach(observer);
   }
 }

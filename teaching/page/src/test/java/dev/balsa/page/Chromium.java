@@ -1,6 +1,7 @@
 package dev.balsa.page;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.testing.Await;
@@ -8,6 +9,7 @@ import dev.balsa.testing.Prerequisites;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.net.http.HttpClient;
@@ -70,6 +72,8 @@ final class Chromium implements AutoCloseable {
             // The sandbox works neither for root nor where user namespaces are restricted.
             "--no-sandbox",
             "--no-first-run",
+            // Tests change the address faster than a person can.
+            "--disable-ipc-flooding-protection",
             "--js-flags=" + engineFlags,
             "--disable-background-networking",
             "--remote-debugging-port=0",
@@ -163,6 +167,13 @@ final class Chromium implements AutoCloseable {
     assertThat(response).as(expression).doesNotContain("exceptionDetails");
     assertThat(value.find()).as("%s: %s", expression, response).isTrue();
     return URLDecoder.decode(value.group(1).replace("+", "%2B"), UTF_8);
+  }
+
+  /** Evaluates a script that is a resource of the tests. */
+  void define(String name) throws IOException, InterruptedException {
+    try (InputStream script = requireNonNull(Chromium.class.getResourceAsStream(name))) {
+      value(new String(script.readAllBytes(), UTF_8));
+    }
   }
 
   /** Presses the key with the given {@code KeyboardEvent.key} name. */

@@ -94,13 +94,13 @@ final class ContrastTest {
     prefer(scheme, forced, "system");
     for (String part :
         List.of(
-            "story.open('')",
-            "story.open('one-server')",
-            "story.open('figure-8/7')",
+            "visit('')",
+            "visit('one-server')",
+            "visit('figure-8/7')",
             "story.turn(1, 0)",
-            "story.open('quiz')",
-            "story.draw(document.querySelector('.answers button').click())",
-            "story.setFree()",
+            "visit('quiz')",
+            "quiz.draw(document.querySelector('.answers button').click())",
+            "visit('free-play')",
             "visit('break-raft')",
             "visit('break-raft/one-vote')",
             "challenges.play('timeout-1')",

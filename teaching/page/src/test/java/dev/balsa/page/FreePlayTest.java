@@ -16,7 +16,7 @@ final class FreePlayTest {
   @BeforeEach
   void open() throws IOException, InterruptedException {
     chromium = OpenPage.reload();
-    chromium.value("balsa.story.open('free-play')");
+    chromium.value("balsa.visit('free-play')");
     chromium.value("balsa.playback.slower = 0.2");
   }
 
@@ -58,7 +58,7 @@ final class FreePlayTest {
 
   @Test
   void goalsAreCheckedOffAutomatically() throws InterruptedException {
-    assertThat(chromium.value("balsa.story.reached.size")).isEqualTo("0");
+    assertThat(chromium.value("balsa.freePlay.reached.size")).isEqualTo("0");
     chromium.press(
         chromium.value("balsa.playback.state.members.find(node => node?.role === 'leader').id"));
     // The leader must not step down before it appends the write.
@@ -66,21 +66,21 @@ final class FreePlayTest {
     chromium.press("x");
     chromium.press("w");
     chromium.value("balsa.playback.slower = 0.2");
-    untilTrue("balsa.story.reached.has(0)");
+    untilTrue("balsa.freePlay.reached.has(0)");
     untilTrue("balsa.playback.state.members.some(node => node?.role === 'leader')");
     chromium.press("x");
-    untilTrue("balsa.story.reached.has(1)");
+    untilTrue("balsa.freePlay.reached.has(1)");
     for (int node = 1; node <= 3; node++) {
-      assertThat(chromium.value("balsa.story.reached.has(2)")).isEqualTo("false");
+      assertThat(chromium.value("balsa.freePlay.reached.has(2)")).isEqualTo("false");
       chromium.press("" + node);
       chromium.press("c");
     }
-    untilTrue("balsa.story.reached.has(2)");
+    untilTrue("balsa.freePlay.reached.has(2)");
     for (int node = 1; node <= 3; node++) {
       chromium.press("" + node);
       chromium.press("c");
     }
-    untilTrue("balsa.story.reached.has(3)");
+    untilTrue("balsa.freePlay.reached.has(3)");
     assertThat(chromium.value("document.querySelectorAll('.goals .done').length")).isEqualTo("4");
   }
 

@@ -29,11 +29,11 @@ final class MotionTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "balsa.story.open('')",
-        "balsa.story.open('one-server')",
+        "balsa.visit('')",
+        "balsa.visit('one-server')",
         // Messages are in flight and election timers are running.
-        "balsa.story.open('replication'), balsa.playback.goTo(230000)",
-        "balsa.story.open('quiz')",
+        "balsa.visit('replication'), balsa.playback.goTo(230000)",
+        "balsa.visit('quiz')",
         "balsa.sources.choose('recorded')"
       })
   void pausedPageIsStillWithReducedMotion(String scene) throws IOException, InterruptedException {
@@ -76,7 +76,7 @@ final class MotionTest {
           { micros: 350000, what: 'kill', one: 5 },
         ], 700000)
         """);
-    chromium.value("balsa.story.setFree()");
+    chromium.value("balsa.freePlay.takeOver()");
     chromium.value("balsa.playback.goTo(150000)");
     chromium.emulateMedia();
     BufferedImage before = chromium.screenshot();

@@ -1,12 +1,9 @@
 package dev.balsa.page;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.testing.BrowserTest;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,8 +25,6 @@ final class OnScreenTest {
 
   /** Defines {@code onScreen} in the open page. */
   static void defineChecks(Chromium chromium) throws IOException, InterruptedException {
-    try (InputStream script = requireNonNull(OnScreenTest.class.getResourceAsStream("screen.js"))) {
-      chromium.value(new String(script.readAllBytes(), UTF_8));
-    }
+    chromium.define("screen.js");
   }
 }

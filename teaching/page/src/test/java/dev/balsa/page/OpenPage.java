@@ -15,13 +15,16 @@ final class OpenPage {
   private OpenPage() {}
 
   /**
-   * Reloads the page offline, with a standard screen size and default preferences. It shows the
-   * first chapter, which unlike the first screen stands still.
+   * Reloads the page offline, with a standard screen size, default preferences and no saved work.
+   * It shows the first chapter, which unlike the first screen stands still.
    */
   static synchronized Chromium reload() throws IOException, InterruptedException {
     if (chromium == null) {
       chromium = start();
     }
+    // Leaving a view saves its state, so that must happen before the storage is cleared.
+    chromium.value(
+        "globalThis.balsa && (balsa.visit('one-server'), localStorage.clear(), sessionStorage.clear())");
     chromium.resize(1280, 800);
     chromium.emulateMedia();
     chromium.open(BuiltPage.address() + "#one-server");

@@ -85,7 +85,10 @@ final class PageTest {
       chromium.press("Enter");
     }
     chromium.press("Enter");
-    untilTrue("balsa.story.phase === 'quiz'");
+    untilTrue("balsa.router.view === balsa.quiz");
+    chromium.press("c");
+    assertThat(chromium.value("location.hash")).isEqualTo("#quiz");
+    chromium.value("balsa.visit('free-play')");
     chromium.press("2");
     chromium.press("c");
     assertThat(
@@ -118,7 +121,7 @@ final class PageTest {
 
   @Test
   void linkReproducesAndVerifiesRun() throws InterruptedException {
-    chromium.value("balsa.story.open('restart'), balsa.story.setFree()");
+    chromium.value("balsa.visit('restart'), balsa.freePlay.takeOver()");
     chromium.value("document.getElementById('share').click()");
     String link = chromium.value("location.hash");
     assertThat(link).startsWith("#v=1&build=").contains("kill", "soup");
@@ -139,7 +142,7 @@ final class PageTest {
   void everyRaftChapterCanBeSharedAsLink() throws InterruptedException {
     String chapters = chromium.value("balsa.chapters.filter(c => !c.isModel).map(c => c.id)");
     for (String chapter : chapters.split(",", -1)) {
-      chromium.value("balsa.story.open('%s/99'), balsa.story.setFree()".formatted(chapter));
+      chromium.value("balsa.visit('%s/99'), balsa.freePlay.takeOver()".formatted(chapter));
       chromium.value("document.getElementById('share').click()");
       String link = chromium.value("location.hash");
       chromium.open(address + link);
@@ -173,7 +176,7 @@ final class PageTest {
     chromium.open(address + "#" + link);
     assertThat(chromium.value("document.getElementById('notice').textContent"))
         .startsWith("This link cannot be opened: ");
-    assertThat(chromium.value("balsa.story.phase")).isEqualTo("story");
+    assertThat(chromium.value("location.hash")).isEqualTo("#one-server");
   }
 
   @Test
@@ -181,7 +184,7 @@ final class PageTest {
     chromium.value(
         """
         (() => {
-          balsa.story.open('replication');
+          balsa.visit('replication');
           const { playback } = balsa;
           const text = JSON.stringify({ '<img src=x onerror=alert(1)>': '<b id=evil>' });
           for (const one of [1, 2, 3, 4, 5]) playback.act({ what: 'propose', one, text });

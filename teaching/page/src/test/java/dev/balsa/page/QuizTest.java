@@ -44,7 +44,6 @@ final class QuizTest {
       key.load(reader);
     }
     chromium = OpenPage.reload();
-    chromium.value("localStorage.clear()");
   }
 
   @Test
@@ -65,6 +64,13 @@ final class QuizTest {
                 """
                     .formatted(OPTIONS)))
         .isEmpty();
+  }
+
+  @Test
+  void everyDemonstrationShowsTheEventsOfItsCaptionInOrder()
+      throws IOException, InterruptedException {
+    chromium.define("demonstrations.js");
+    assertThat(chromium.value("demonstrations.faults()")).isEmpty();
   }
 
   /** Rank 0 is the longest option and rank 3 the shortest. */
@@ -92,15 +98,17 @@ final class QuizTest {
   @Test
   void correctOptionIsUniformlyDistributed() throws InterruptedException {
     chromium.value(SEED_RANDOM);
+    chromium.value("balsa.visit('quiz')");
     String counts =
         chromium.value(
             """
             (() => {
               const counts = [0, 0, 0, 0];
               for (let attempt = 0; attempt < 400; attempt++) {
-                const quiz = new balsa.story.quiz.constructor({});
-                const buttons = quiz.draw().flatMap(part => [...part.querySelectorAll('.answers button')]);
-                const { options, correct } = quiz.asked[0];
+                localStorage.clear();
+                balsa.quiz.draw();
+                const buttons = [...document.querySelectorAll('.answers button')];
+                const { options, correct } = balsa.quiz.asked[0];
                 counts[buttons.findIndex(button => button.textContent === options[correct])]++;
               }
               return counts;
@@ -121,18 +129,14 @@ final class QuizTest {
     chromium.call(
         "Browser.setDownloadBehavior",
         "\"behavior\":\"allow\",\"downloadPath\":\"%s\"".formatted(downloads));
-    click("[...document.querySelectorAll('.parts button')].find(b => b.textContent === 'Quiz')");
-    // The first attempt's questions were drawn when the page loaded. Replace them with a fixed
-    // draw.
     chromium.value(SEED_RANDOM);
-    chromium.value(
-        "(balsa.story.quiz = new balsa.story.quiz.constructor(balsa.story.quiz)).changed()");
+    click("[...document.querySelectorAll('.parts button')].find(b => b.textContent === 'Quiz')");
     List<String> best = takeQuiz(7);
     assertThat(text(".score")).isEqualTo("7 of 10");
     click(first(".go"));
     takeQuiz(2);
     assertThat(text(".score")).isEqualTo("2 of 10");
-    assertThat(text("#story")).contains("best attempt, 7 of 10");
+    assertThat(text("#story")).contains("best attempt: 7 of 10");
 
     click(first("a[download]"));
     Path file = downloads.resolve("quiz.json");

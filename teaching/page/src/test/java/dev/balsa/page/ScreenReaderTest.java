@@ -21,7 +21,7 @@ final class ScreenReaderTest {
   /** Node 5 becomes leader, writes and crashes; another node takes over, and node 5 restarts. */
   private static final String RUN =
       """
-      balsa.story.open('free-play');
+      balsa.visit('free-play');
       balsa.playback.open(23, 5, [
         { micros: 400000, what: 'propose', one: 5, text: '{"lunch":"soup"}' },
         { micros: 500000, what: 'kill', one: 5 },

@@ -39,7 +39,7 @@ final class SourceTest {
   void sourceAndSpeedAreAlwaysVisible(int width) throws InterruptedException {
     chromium.resize(width, 640);
     assertThat(visibleTexts()).contains("Simulated", "25 times slower", "Play");
-    chromium.value("balsa.story.open('free-play'), balsa.playback.play()");
+    chromium.value("balsa.visit('free-play'), balsa.playback.play()");
     assertThat(visibleTexts()).contains("Simulated", "25 times slower", "Pause");
 
     chromium.value("balsa.sources.openText(`" + RUN + "`)");
@@ -54,7 +54,7 @@ final class SourceTest {
           const lines = new TextEncoder().encode(`%s{"kind":"now","nanos":2000000000,"lag":700000000}\\n`);
           const body = new ReadableStream({ start: stream => stream.enqueue(lines) });
           globalThis.fetch = async () => new Response(body);
-          balsa.sources.open('key=0123456789012345678901');
+          balsa.visit('key=0123456789012345678901');
           return new Promise(done => {
             const look = () => balsa.playback.follows ? done() : requestAnimationFrame(look);
             look();

@@ -1,13 +1,10 @@
 package dev.balsa.page;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.testing.Await;
 import dev.balsa.testing.BrowserTest;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -114,6 +111,14 @@ final class StoryTest {
     clickNode(".leader");
     awaitSentence("elected a new leader");
     assertThat(List.of(count(".node.leader"), count(".node.stopped"))).containsOnly("1");
+    assertThat(chromium.value("document.getElementById('story').innerText"))
+        .contains("click the old leader to restart it");
+    chromium.value("balsa.playback.slower = 1000");
+    clickNode(".stopped");
+    awaitSentence("is behind");
+    chromium.value("balsa.playback.slower = 0.1");
+    awaitSentence("has caught up");
+    clickNode(".follower");
     clickNode(".follower");
     chromium.value("document.querySelector('.node.leader').focus()");
     chromium.press("Enter");
@@ -225,9 +230,7 @@ final class StoryTest {
 
   private void load(String address) throws IOException, InterruptedException {
     chromium.open(BuiltPage.address() + address);
-    try (InputStream script = requireNonNull(getClass().getResourceAsStream("reader.js"))) {
-      chromium.value(new String(script.readAllBytes(), UTF_8));
-    }
+    chromium.define("reader.js");
   }
 
   /** Clicks at a position given as "x,y", so the click misses a button that is covered. */

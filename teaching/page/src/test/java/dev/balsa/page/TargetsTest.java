@@ -60,16 +60,16 @@ final class TargetsTest {
                       if (least < %d) small.add(`${each.id || each.textContent}: ${width} × ${height}`);
                     }
                   };
-                  const { story, sources } = balsa;
+                  const { sources } = balsa;
                   for (const address of ['', 'one-server/4', 'summary/5', 'leader-crash']) {
-                    story.open(address); look();
+                    balsa.visit(address); look();
                   }
                   document.getElementById('contents').showModal(); look();
                   document.getElementById('contents').close();
-                  story.ask(); look();
+                  balsa.visit('quiz'); look();
                   document.querySelector('.answers button').click(); look();
-                  story.setFree(); look();
-                  document.getElementById('keys').showModal(); look();
+                  balsa.visit('free-play'); look();
+                  document.getElementById('help').click(); look();
                   document.getElementById('keys').close();
                   balsa.visit('break-raft'); look();
                   balsa.visit('break-raft/current-term-commit');
@@ -88,7 +88,7 @@ final class TargetsTest {
   void keyboardFocusIsAlwaysVisible(int width, int height)
       throws IOException, InterruptedException {
     chromium.resize(width, height);
-    chromium.value("balsa.story.open('leader-crash/2')");
+    chromium.value("balsa.visit('leader-crash/2')");
     BufferedImage before = chromium.screenshot();
     for (int stop = 1; stop < STOPS_MAX; stop++) {
       chromium.press("Tab");

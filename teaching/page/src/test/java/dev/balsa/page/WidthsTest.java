@@ -19,7 +19,7 @@ final class WidthsTest {
   private static final int COLUMNS_MAX = 70;
 
   private static final String NINE_NODES =
-      "balsa.story.setFree(), balsa.playback.open(7, 9, [], 600000), balsa.playback.goTo(600000)";
+      "balsa.freePlay.takeOver(), balsa.playback.open(7, 9, [], 600000), balsa.playback.goTo(600000)";
 
   private Chromium chromium;
 
@@ -37,10 +37,10 @@ final class WidthsTest {
     chromium.resize(width, 800);
     for (String scene :
         List.of(
-            "balsa.story.open('')",
-            "balsa.story.open('one-server')",
-            "balsa.story.open('leader-crash')",
-            "balsa.story.open('quiz')",
+            "balsa.visit('')",
+            "balsa.visit('one-server')",
+            "balsa.visit('leader-crash')",
+            "balsa.visit('quiz')",
             NINE_NODES,
             "balsa.sources.choose('recorded')")) {
       chromium.value(scene);

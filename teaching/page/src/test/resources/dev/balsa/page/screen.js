@@ -43,11 +43,17 @@ globalThis.onScreen = (() => {
     }
   }
 
-  function* quiz() {
+  /** Shows a question as the first of an attempt that follows a complete one. */
+  function ask(question) {
+    const others = balsa.questions.filter(other => other !== question).slice(0, 9);
+    localStorage.setItem('balsa.quiz-attempt', JSON.stringify([question, ...others].map(({ id, options }) => ({ id, shown: Object.keys(options) }))));
+    localStorage.setItem('balsa-quiz', JSON.stringify({ schema: 2, items: [question, ...others].map(({ id }) => ({ id, answer: '' })) }));
     balsa.visit('quiz');
+  }
+
+  function* quiz() {
     for (const question of balsa.questions) {
-      Object.assign(balsa.story.quiz, { place: 0, asked: [{ ...question, shown: Object.keys(question.options) }] });
-      balsa.story.draw();
+      ask(question);
       all('.answers button')[0].click();
       all('#proof')[0].click();
       balsa.playback.pause();

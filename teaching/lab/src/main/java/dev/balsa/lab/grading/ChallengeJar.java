@@ -40,7 +40,11 @@ public final class ChallengeJar implements ChallengeReplay {
       return new Result("", false, "not replayed. " + failure);
     }
     List<String> verdict = entryPoint.apply(link, studentNumber);
-    return new Result(verdict.getFirst(), verdict.getLast().isEmpty(), verdict.getLast());
+    return new Result(
+        verdict.getFirst(),
+        verdict.getLast().isEmpty(),
+        verdict.getLast(),
+        verdict.subList(1, verdict.size() - 1));
   }
 
   /** Returns why links could not be replayed, if there were any and the jar was unavailable. */

@@ -1,5 +1,7 @@
 package dev.balsa.lab.submission;
 
+import java.util.List;
+
 /**
  * Replays the solution of a "Break Raft" challenge. Implementations must be thread-safe and should
  * stop when the calling thread is interrupted.
@@ -19,6 +21,12 @@ public interface ChallengeReplay {
    * @param challenge the challenge's id, or "" if the link names none
    * @param solved whether the link produces the required failure
    * @param reason why the link does not count; ignored if it is solved
+   * @param notes what the grader should know about a link that counts
    */
-  record Result(String challenge, boolean solved, String reason) {}
+  record Result(String challenge, boolean solved, String reason, List<String> notes) {
+    /** Creates a result without notes. */
+    public Result(String challenge, boolean solved, String reason) {
+      this(challenge, solved, reason, List.of());
+    }
+  }
 }

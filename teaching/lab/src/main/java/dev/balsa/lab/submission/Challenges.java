@@ -9,7 +9,7 @@ import java.util.TreeSet;
  * A student's result in the "Break Raft" challenges.
  *
  * @param solved the ids of the solved challenges, distinct and sorted
- * @param notes the distinct reasons why links did not count
+ * @param notes the distinct reasons why links did not count, and notes on those that did
  */
 public record Challenges(List<String> solved, List<String> notes) {
   /** The number of challenges. */
@@ -34,13 +34,14 @@ public record Challenges(List<String> solved, List<String> notes) {
       } catch (RuntimeException failed) {
         result = new ChallengeReplay.Result("", false, "replay failed: " + failed);
       }
+      String subject =
+          result.challenge().isEmpty()
+              ? ArchiveFiles.CHALLENGES
+              : "challenge " + result.challenge();
       if (result.solved()) {
         solved.add(result.challenge());
+        result.notes().forEach(note -> notes.add(subject + ": " + note));
       } else {
-        String subject =
-            result.challenge().isEmpty()
-                ? ArchiveFiles.CHALLENGES
-                : "challenge " + result.challenge();
         notes.add(subject + ": " + result.reason());
       }
     }

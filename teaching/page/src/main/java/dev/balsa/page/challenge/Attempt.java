@@ -1,13 +1,17 @@
 package dev.balsa.page.challenge;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.Effect;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.MemberState;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.safety.Violation;
+import dev.balsa.core.safety.Violation.Property;
 import dev.balsa.playground.Lockstep;
 import dev.balsa.playground.World;
+import dev.balsa.playground.WorldEvent;
+import java.util.ArrayList;
 import java.util.List;
 
 /** A student's moves on the starting state of a challenge. Not thread-safe. */
@@ -27,10 +31,16 @@ public final class Attempt {
     HALTED
   }
 
+  /** A node became the leader with this log. */
+  private record Election(long node, long term, List<Entry> log) {}
+
   private final Challenge challenge;
   private final Lockstep lockstep;
   private final World world;
+  private final ClientHistory history = new ClientHistory();
+  private final List<Election> elections = new ArrayList<>();
   private boolean ruleRemoved;
+  private boolean missedCommittedWrite;
   private int writes;
   private Outcome outcome = Outcome.OPEN;
   private String detail = "";
@@ -44,6 +54,7 @@ public final class Attempt {
     this.challenge = challenge;
     this.lockstep = new Lockstep(challenge.nodes(), this::violated);
     this.world = lockstep.world();
+    lockstep.observe(this::observe);
     for (Move move : new Start(challenge, student).moves()) {
       play(move);
     }
@@ -68,6 +79,11 @@ public final class Attempt {
   /** Returns a clause that describes the failure, or an empty string while the attempt is open. */
   public String detail() {
     return detail;
+  }
+
+  /** Returns whether a read has missed a committed write, even if no client could tell. */
+  boolean missedCommittedWrite() {
+    return missedCommittedWrite;
   }
 
   /** Returns the event lines that were written since the last call. */
@@ -119,12 +135,15 @@ public final class Attempt {
       case CRASH -> world.kill(node);
       case RESTART -> world.start(node);
       case WRITE -> {
-        String command = "{\"lunch\":\"" + LUNCHES.get(writes++ % LUNCHES.size()) + "\"}";
+        // A value that came back would hide a stale read.
+        int round = writes / LUNCHES.size();
+        String lunch = LUNCHES.get(writes++ % LUNCHES.size()) + (round == 0 ? "" : round + 1);
+        String command = "{\"lunch\":\"" + lunch + "\"}";
         // Figure 8 needs an old entry to travel without the new leader's no-op.
         String padding = " ".repeat(Lockstep.FULL_COMMAND_BYTES - command.length());
-        world.propose(node, List.of(Bytes.utf8(command + padding)));
+        history.writeCalled(world.propose(node, List.of(Bytes.utf8(command + padding))), lunch);
       }
-      case READ -> world.read(node);
+      case READ -> history.readCalled(world.read(node));
       case ISOLATE, RECONNECT -> {
         for (int other = 1; other <= challenge.nodes(); other++) {
           if (other != node) {
@@ -198,9 +217,51 @@ public final class Attempt {
   }
 
   private void violated(Violation violation) {
-    if (violation.property() == challenge.goal()
-        && (challenge != Challenge.READ_CONFIRMATION || hasWriteAfter(violation.index()))) {
+    if (violation.property() == Property.LINEARIZABILITY) {
+      missedCommittedWrite |= hasWriteAfter(violation.index());
+    } else if (violation.property() == challenge.goal()) {
       finish(Outcome.BROKEN, violation.detail());
+    }
+  }
+
+  private void observe(WorldEvent event) {
+    if (challenge.goal() == Property.LINEARIZABILITY) {
+      history.observe(event, world.committed());
+      if (!history.violation().isEmpty()) {
+        finish(Outcome.BROKEN, history.violation());
+      }
+    } else if (challenge.goal() == Property.LEADER_COMPLETENESS
+        && event instanceof WorldEvent.Turned turned) {
+      for (Effect effect : turned.effects()) {
+        checkEarlierElections(turned.member(), effect);
+      }
+    }
+  }
+
+  /**
+   * The safety checker examines a leader's log when it is elected. A delayed response can make a
+   * deposed leader commit an entry after that.
+   */
+  private void checkEarlierElections(long node, Effect effect) {
+    MemberState member = world.members().get((int) node - 1);
+    if (effect instanceof Effect.RoleChanged changed && changed.role() == RoleName.LEADER) {
+      elections.add(new Election(node, changed.term(), world.durableLog(node)));
+    } else if (effect instanceof Effect.Commit commit && member.role() == RoleName.LEADER) {
+      Entry entry = world.durableLog(node).get((int) commit.index() - 1);
+      for (Election election : elections) {
+        if (election.term() > member.term() && !election.log().contains(entry)) {
+          finish(
+              Outcome.BROKEN,
+              "node "
+                  + node
+                  + " committed entry "
+                  + entry.index()
+                  + ", which node "
+                  + election.node()
+                  + " lacked when it won term "
+                  + election.term());
+        }
+      }
     }
   }
 

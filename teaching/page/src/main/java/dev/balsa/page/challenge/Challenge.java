@@ -52,6 +52,9 @@ public enum Challenge {
   /** Every challenge begins with leader A and one write that all nodes have applied. */
   private static final String COMMON_SETUP = "timeout-A,run,write-A,run,timeout-A,run";
 
+  /** The version of the page that took any read of an outdated state for a stale read. */
+  private static final String VERSION_WITHOUT_CLIENT_HISTORY = "3cbbad6b";
+
   private final String id;
   private final int nodes;
   private final @Nullable Property goal;
@@ -124,5 +127,20 @@ public enum Challenge {
       return "the moves cause the failure even with the rule";
     }
     return "";
+  }
+
+  /**
+   * Returns whether moves are no solution, but count because the page that made their link took
+   * them for one.
+   *
+   * @param version the version in the link
+   * @throws IllegalArgumentException if the moves are malformed
+   */
+  public boolean keepsCredit(String student, String moves, String version) {
+    if (this != READ_CONFIRMATION || !version.equals(VERSION_WITHOUT_CLIENT_HISTORY)) {
+      return false;
+    }
+    Attempt attempt = Attempt.replay(this, student, true, Move.parse(moves, nodes));
+    return attempt.outcome() != Attempt.Outcome.BROKEN && attempt.missedCommittedWrite();
   }
 }

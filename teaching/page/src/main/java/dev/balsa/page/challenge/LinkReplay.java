@@ -15,14 +15,22 @@ public final class LinkReplay implements BiFunction<String, String, List<String>
           "[^#]*#break-raft/([a-z-]{1,40})\\?student=([\\w./-]{0,40})&start=(\\d{1,7})"
               + "&core=([0-9a-f]{8})&moves=(.*)");
 
+  private static final String KEPT_CREDIT =
+      "counted because an earlier version of the page accepted it, although no client saw a stale value";
+
   /**
    * Replays an untrusted solution link from the given student's starting state.
    *
-   * @return two strings: the challenge's id, or an empty string if the link is malformed; and why
-   *     the link is not a solution, or an empty string if it is one
+   * @return first the challenge's id, or an empty string if the link is malformed; then any notes
+   *     for the grader; and last why the link does not count, or an empty string if it does
    */
   @Override
   public List<String> apply(String link, String student) {
+    return replay(link, student);
+  }
+
+  /** {@link RemovedRule} is global, so only one replay can run at a time. */
+  private static synchronized List<String> replay(String link, String student) {
     Matcher parts = LINK.matcher(link.strip());
     if (!parts.matches()) {
       return List.of("", "not a link to a solution");
@@ -37,7 +45,10 @@ public final class LinkReplay implements BiFunction<String, String, List<String>
       if (Integer.parseInt(parts.group(3)) != challenge.startId(student)) {
         return List.of(challenge.id(), "the link has another student's starting state");
       }
-      String fault = fault(challenge, author, parts.group(5));
+      if (challenge.keepsCredit(author, parts.group(5), parts.group(4))) {
+        return List.of(challenge.id(), KEPT_CREDIT, "");
+      }
+      String fault = challenge.fault(author, parts.group(5));
       String version = LinkReplay.class.getPackage().getImplementationVersion();
       if (!fault.isEmpty() && !parts.group(4).equals(version)) {
         fault += "; the link was made with core " + parts.group(4) + ", and this is " + version;
@@ -46,10 +57,5 @@ public final class LinkReplay implements BiFunction<String, String, List<String>
     } catch (IllegalArgumentException malformed) {
       return List.of("", String.valueOf(malformed.getMessage()));
     }
-  }
-
-  /** {@link RemovedRule} is global, so only one replay can run at a time. */
-  private static synchronized String fault(Challenge challenge, String student, String moves) {
-    return challenge.fault(student, moves);
   }
 }

@@ -1,0 +1,147 @@
+/*
+ * Free play. Each run has a number, so that a new one, whether it leaves the story or comes from a link, replaces no other.
+ * The address of a run is its link from the moment that the link is copied or opened until the run is changed.
+ */
+import { html, rich, rowOf } from './dom.js';
+import { linkOf, runOf } from './link.js';
+import { membersOf, placeOf } from './model.js';
+import { reachesCore, stepOf } from './run.js';
+import { everyNode, settled } from './scenario.js';
+import { showEndOf } from './story/script.js';
+import { CHAPTERS, FIRST_WITH_LOGS } from './story/story.js';
+import { texts } from './texts.js';
+import { buttonShortcuts, View } from './view.js';
+import { work } from './work.js';
+
+/** @import { Action } from './view.js' */
+
+const RUN_ADDRESS = /^free-play(?:\/([1-9]\d{0,8}))?$/;
+
+/** @param {number} number */
+const runAddressOf = number => number === 1 ? 'free-play' : `free-play/${number}`;
+
+const savedRunNumbers = () => Object.values(work.drafts('runs')).map(run => run.number);
+
+/** Each of the first three goals counts one kind of event. @param {any} state @returns {number[]} */
+const goalCountsOf = state => [state.stepDowns, state.overwritten, state.quorumLosses];
+
+/** A node that has not been added to the cluster, or was removed from it, receives no entries. @param {any} state */
+function membersAgree(state) {
+  const members = membersOf(state).filter((/** @type {{ id: number }} */ { id }) => placeOf(state, id) !== 'out');
+  const cluster = { ...state, members };
+  return everyNode(cluster, (/** @type {{ running: boolean }} */ { running }) => running) && settled(cluster);
+}
+
+export class FreePlay extends View {
+  part = 'free';
+  number = 1;
+  link = '';
+  /** Whether the run matches the link that opened it, as a sentence. */
+  verdict = '';
+  /** The goals' counts before the student took over. @type {number[]} */
+  before = [];
+  /** @type {Set<number>} */
+  reached = new Set();
+
+  /** @param {string} address */
+  accepts(address) { return RUN_ADDRESS.test(address) || address.includes('='); }
+
+  get address() { return this.link || runAddressOf(this.number); }
+
+  get looks() { return { free: true }; }
+
+  get problem() { return this.playback.run.isOver ? texts.free.over : super.problem; }
+
+  get mayAct() { return true; }
+
+  get shortcuts() { return { ...super.shortcuts, ...buttonShortcuts('lead', 'vote', 'snapshot', 'join') }; }
+
+  /** @param {string} address */
+  open(address) {
+    const { playback } = this;
+    const numbered = RUN_ADDRESS.exec(address);
+    const sent = numbered ? undefined : runOf(address);
+    const runs = work.drafts('runs');
+    const saved = sent ? Object.values(runs).find(run => run.link === address) : runs[runAddressOf(Number(numbered?.[1] ?? 1))];
+    const run = saved ?? sent;
+    if (run) playback.open(run.seed, run.members, run.actions, run.end ?? run.at);
+    else this.page.choose(showEndOf(CHAPTERS[FIRST_WITH_LOGS], playback).leader);
+    if (saved) playback.goTo(saved.now);
+    this.page.choose(saved?.chosen ?? this.page.chosen);
+    this.number = saved?.number ?? (sent ? this.#newNumber : Number(numbered?.[1] ?? 1));
+    this.before = saved?.before ?? goalCountsOf(playback.state);
+    this.reached = new Set(saved?.reached);
+    this.link = sent ? address : '';
+    this.verdict = sent ? this.#verdictOn(sent) : '';
+  }
+
+  /** @param {{ at: number, digest: string, build: string }} sent */
+  #verdictOn({ at, digest, build }) {
+    if (this.playback.run.digestAt(at) === digest) return texts.sent.same;
+    return build === this.playback.core.BUILD ? texts.sent.different : texts.sent.otherBuild;
+  }
+
+  get #newNumber() { return Math.max(0, ...savedRunNumbers()) + 1; }
+
+  /** Makes the run that another view shows a new run of free play, and goes to it. */
+  takeOver() {
+    this.playback.leaveScript();
+    Object.assign(this, { number: this.#newNumber, link: '', before: goalCountsOf(this.playback.state), reached: new Set() });
+    this.leave();
+    this.page.router.go(this.address);
+  }
+
+  get #draft() {
+    const { number, link, before, reached, playback: { now, run: { seed, members, actions, end } } } = this;
+    return { number, link, before, reached: [...reached], chosen: this.page.chosen, now, seed, members, actions, end };
+  }
+
+  /** Only a change is saved for other tabs. Otherwise a tab that merely shows a run would undo their changes when it closes. */
+  leave() { work.tab.setItem('runs', runAddressOf(this.number), this.#draft); }
+
+  #save() { work.saveDraft('runs', runAddressOf(this.number), this.#draft); }
+
+  /** @param {Action[]} actions */
+  act(actions) {
+    const before = goalCountsOf(this.playback.state).map((count, goal) => Math.min(count, this.before[goal]));
+    Object.assign(this, { before, link: '', verdict: '' });
+    this.playback.actFreely(...actions);
+    this.#save();
+    this.page.router.changed();
+  }
+
+  /** The link holds the run up to the moment that is shown. */
+  share() {
+    const { run, now, core } = this.playback;
+    const at = stepOf(now);
+    const actions = run.actions.filter((/** @type {Required<Action>} */ action) => action.micros <= at && reachesCore(action));
+    this.link = linkOf({ build: core.BUILD, seed: run.seed, members: run.members, at, actions, digest: run.digestAt(at) });
+  }
+
+  /** A goal depends only on the past of the moment that is shown, so rewinding reaches none. @param {any} state */
+  check(state) {
+    const happened = goalCountsOf(state).map((count, goal) => count > this.before[goal]);
+    const { size } = this.reached;
+    [...happened, happened[2] && membersAgree(state)].forEach((isReached, goal) => { if (isReached) this.reached.add(goal); });
+    if (this.reached.size === size) return;
+    this.#save();
+    this.draw();
+  }
+
+  draw() {
+    const { free, sent } = texts;
+    const numbers = [...new Set([...savedRunNumbers(), this.number])].sort((one, other) => one - other);
+    const go = (/** @type {number} */ number) => this.page.router.go(runAddressOf(number));
+    const runs = numbers.map(number => ({ text: free.run(number), onclick: () => go(number) }));
+    this.drawPanel(
+      html('p', { class: 'next-goal' }, free.nextGoal(free.goals.find((_, goal) => !this.reached.has(goal)))),
+      this.drawParts(),
+      html('h2', {}, this.verdict ? sent.title : free.title),
+      ...this.verdict ? [html('p', { class: 'proof' }, ...rich(this.verdict))] : [],
+      html('p', { class: 'task' }, this.verdict ? sent.text : free.text),
+      html('p', { class: 'question', tabindex: -1 }, free.canYou),
+      html('ul', { class: 'goals' }, ...free.goals.map((goal, place) => html('li', { class: this.reached.has(place) ? 'done' : '' }, goal))),
+      ...runs.length > 1 ? [rowOf({ class: 'runs', 'aria-label': free.runs }, numbers.indexOf(this.number), runs)] : [],
+      html('button', { class: 'other', id: 'new-run', onclick: () => go(Math.max(...numbers) + 1) }, free.newRun));
+  }
+}
