@@ -97,6 +97,8 @@
     <version.assertj>3.27.7</version.assertj>
     <version.bcrypt>0.10.2</version.bcrypt>
     <version.checkstyle>14.5.0</version.checkstyle>
+    <version.commons-csv>1.14.1</version.commons-csv>
+    <version.commons-io>2.22.0</version.commons-io>
     <version.errorprone>2.50.0</version.errorprone>
     <version.google-java-format>2.0.0</version.google-java-format>
     <!-- gRPC 1.86 needs a class that the Netty of Spring Boot 3.5 lacks. Its calls then hang. -->
@@ -240,6 +242,16 @@
         <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-databind</artifactId>
         <version>${version.jackson}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${version.commons-io}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-csv</artifactId>
+        <version>${version.commons-csv}</version>
       </dependency>
       <dependency>
         <groupId>org.snakeyaml</groupId>

@@ -168,6 +168,7 @@ public final class Main implements Callable<Integer> {
     line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
     line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Subcommands::render);
     line.setUsageHelpAutoWidth(true);
+    line.setExpandAtFiles(false); // "@name" is a value, not a file of arguments
     line.setParameterExceptionHandler((error, args) -> {
       UsageError.print(error);
       return ExitCode.USAGE.number();
@@ -191,7 +192,7 @@ public final class Main implements Callable<Integer> {
     if (help != null) {
       return help;
     }
-    String rejection = DecodedText.rejection(parsed.expandedArgs(), System.getProperty("user.dir"));
+    String rejection = DecodedText.rejection(parsed.originalArgs(), System.getProperty("user.dir"));
     if (rejection != null) {
       PrintWriter err = spec.commandLine().getErr();
       err.println(error(spec.commandLine(), rejection));

@@ -1,7 +1,11 @@
 package dev.balsa.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.balsa.log.disk.StrictFiles;
+import dev.balsa.server.SavedText;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -28,6 +32,8 @@ import picocli.CommandLine.Parameters;
       "Exit codes: those of the program, 1 it does not compile, 2 usage error."
     })
 final class RunCommand implements Callable<Integer> {
+  private static final int FILE_BYTES_MAX = 16 << 20;
+
   @Parameters(index = "0", paramLabel = "FILE.java", description = "The file with the main method.")
   private Path file;
 
@@ -39,6 +45,13 @@ final class RunCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     if (!StrictFiles.exists(file) || StrictFiles.isDirectory(file)) {
       throw new IllegalArgumentException("There is no file " + file.toAbsolutePath());
+    }
+    if (file.toString().endsWith(".java")
+        && SavedText.read(file, FILE_BYTES_MAX).getBytes(UTF_8).length != Files.size(file)) {
+      throw new IllegalArgumentException(
+          file
+              + " starts with a byte order mark, which Java rejects. Save it with the encoding"
+              + " UTF-8, without a BOM");
     }
     throw new IllegalArgumentException(
         file.toString().endsWith(".java")

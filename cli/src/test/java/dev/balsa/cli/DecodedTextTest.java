@@ -24,10 +24,8 @@ class DecodedTextTest {
   }
 
   @Test
-  void checksArgumentFiles() throws Exception {
-    Path file = directory.resolve("arguments");
-    Files.write(file, "put name caf\u00e9".getBytes(StandardCharsets.ISO_8859_1));
-    Run run = Run.of("@" + file);
+  void commandRejectsUndecodedArgument() {
+    Run run = Run.of("put", "name", "caf\uFFFD");
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err()).contains("cannot be read", "balsa faq text-cannot-be-decoded");
   }

@@ -11,7 +11,9 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -165,6 +167,15 @@ class KeyCommandsTest {
       } while ((lengthAndType & 0xff) != 0);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void argumentThatNamesAFileStaysText() throws IOException {
+    Path file = Files.writeString(directory.resolve("asha"), "content");
+    for (String text : List.of("@" + file, "@@x", "${user.home}$$")) {
+      assertThat(fixture.run("put", text, text).code()).isZero();
+      assertThat(fixture.run("get", "--prefix", text).out()).isEqualTo(text + "\t" + text + "\n");
     }
   }
 }

@@ -161,7 +161,7 @@ class MemberCommandsTest {
     assertThat(removed.code()).as(removed.err()).isZero();
     Failure end = failure(fourth);
     assertThat(end.code()).isEqualTo(ExitCode.REMOVED);
-    assertThat(end.text()).contains("Member 4 was removed from the cluster");
+    assertThat(end.text()).contains("member 4 was removed from the cluster");
     group.running.remove(4L);
     assertThat(group.run("put", "k", "w").code()).isZero();
   }

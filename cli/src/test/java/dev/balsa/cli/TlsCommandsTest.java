@@ -207,6 +207,6 @@ class TlsCommandsTest {
     Run missing = etcd(options, "--cert-file", "a", "--key-file", "b");
     assertThat(missing.code()).as(missing.err()).isEqualTo(2);
     assertThat(missing.err())
-        .contains("Cannot open a: no such file", "balsa faq certificates-cannot-be-used");
+        .contains("cannot open a: no such file", "balsa faq certificates-cannot-be-used");
   }
 }

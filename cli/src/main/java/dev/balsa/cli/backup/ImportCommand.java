@@ -90,9 +90,8 @@ public final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--user",
       paramLabel = "NAME:PASSWORD",
-      defaultValue = "${env:ETCDCTL_USER}",
       description = "User with the root role in the source cluster (default: ETCDCTL_USER).")
-  private @Nullable String user;
+  private @Nullable String user = System.getenv("ETCDCTL_USER");
 
   @Mixin private ClientTlsArguments tls;
 

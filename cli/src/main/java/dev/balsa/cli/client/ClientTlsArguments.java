@@ -13,25 +13,22 @@ public final class ClientTlsArguments {
   @Option(
       names = "--cacert",
       paramLabel = "FILE",
-      defaultValue = "${env:BALSA_CACERT}",
       description =
           "Use TLS, and verify the members' certificates against this CA (PEM; default: "
               + "BALSA_CACERT).")
-  private @Nullable Path trusted;
+  private @Nullable Path trusted = path("BALSA_CACERT");
 
   @Option(
       names = "--cert",
       paramLabel = "FILE",
-      defaultValue = "${env:BALSA_CERT}",
       description = "Client certificate, for members that require one (default: BALSA_CERT).")
-  private @Nullable Path certificate;
+  private @Nullable Path certificate = path("BALSA_CERT");
 
   @Option(
       names = "--key",
       paramLabel = "FILE",
-      defaultValue = "${env:BALSA_KEY}",
       description = "Private key of the client certificate (PEM; default: BALSA_KEY).")
-  private @Nullable Path key;
+  private @Nullable Path key = path("BALSA_KEY");
 
   boolean isEnabled() {
     return trusted != null;
@@ -50,5 +47,11 @@ public final class ClientTlsArguments {
     } catch (CertificateFilesException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Replaces picocli's default values, which would expand dollar signs in the variable. */
+  private static @Nullable Path path(String variable) {
+    String value = System.getenv(variable);
+    return value == null ? null : Path.of(value);
   }
 }

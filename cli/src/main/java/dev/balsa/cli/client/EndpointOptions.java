@@ -61,11 +61,10 @@ public final class EndpointOptions {
   @Option(
       names = "--user",
       paramLabel = "NAME:PASSWORD",
-      defaultValue = "${env:BALSA_USER}",
       description =
           "User to authenticate as (default: BALSA_USER). Use the environment variable to "
               + "keep the password out of the process list.")
-  private @Nullable String user;
+  private @Nullable String user = System.getenv("BALSA_USER");
 
   /** Returns whether endpoints were specified on the command line. */
   public boolean areSpecified() {

@@ -85,7 +85,7 @@ public final class Failure extends RuntimeException {
               ExitCode.FAILED,
               Faq.REJECTED,
               "Rejected: "
-                  + sentence(rejected).replaceFirst("^(Balsa|Etcdserver): ", "")
+                  + sentence(rejected).replaceFirst("(?i)^(balsa|etcdserver): ", "")
                   + " No changes were made."
                   + (KvError.USER_EMPTY.text().equals(rejected.getMessage())
                       ? " Log in with --user NAME:PASSWORD."
@@ -167,10 +167,10 @@ public final class Failure extends RuntimeException {
     return new Failure(code, Faq.of(code), message, cause);
   }
 
+  /** Keeps the case of the first word, which may be the name of a file or a key. */
   private static String sentence(Throwable thrown) {
     String message = thrown.getMessage();
     String text = message == null || message.isBlank() ? thrown.toString() : message.strip();
-    String start = Character.toUpperCase(text.charAt(0)) + text.substring(1);
-    return start.endsWith(".") || start.endsWith("!") ? start : start + ".";
+    return text.endsWith(".") || text.endsWith("!") ? text : text + ".";
   }
 }

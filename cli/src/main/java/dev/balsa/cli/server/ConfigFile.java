@@ -1,10 +1,9 @@
 package dev.balsa.cli.server;
 
+import dev.balsa.server.SavedText;
 import java.io.IOException;
-import java.io.InputStream;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
@@ -12,17 +11,32 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.resolver.FailsafeScalarResolver;
+import org.snakeyaml.engine.v2.resolver.ScalarResolver;
 import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 
 /** Reads etcd's configuration file, which is YAML or JSON. */
 final class ConfigFile {
   private static final String PEER_SECTION = "peer-transport-security";
+
+  private static final int FILE_BYTES_MAX = 3 << 20;
+
+  /** Resolves merge keys, as etcd does, and no other kind of scalar. */
+  private static final class MergingSchema extends FailsafeSchema {
+    @Override
+    public ScalarResolver getScalarResolver() {
+      FailsafeScalarResolver resolver = new FailsafeScalarResolver();
+      resolver.addImplicitResolver(Tag.MERGE, Pattern.compile("<<"), "<");
+      return resolver;
+    }
+  }
 
   private ConfigFile() {}
 
@@ -35,16 +49,17 @@ final class ConfigFile {
   static Map<String, String> read(Path file, Function<String, @Nullable Syntax> syntaxes)
       throws IOException {
     Object document;
-    try (InputStream in = Files.newInputStream(file)) {
+    try {
       // All scalars stay strings, because etcd reads YAML 1.1, in which 010 is 8 and "on" is true.
       LoadSettings settings =
           LoadSettings.builder()
               .setLabel(file.toString())
-              .setSchema(new FailsafeSchema())
+              .setSchema(new MergingSchema())
               .setTagConstructors(Map.of(Tag.NULL, node -> ""))
               .setAllowDuplicateKeys(true)
               .build();
-      Iterator<Object> documents = new Load(settings).loadAllFromInputStream(in).iterator();
+      Iterator<Object> documents =
+          new Load(settings).loadAllFromString(SavedText.read(file, FILE_BYTES_MAX)).iterator();
       document = documents.hasNext() ? documents.next() : null;
     } catch (YamlEngineException malformed) {
       throw new IllegalArgumentException(

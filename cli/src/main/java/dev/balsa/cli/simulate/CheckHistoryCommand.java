@@ -4,14 +4,13 @@ import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.output.Faq;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.server.ExitCode;
+import dev.balsa.server.SavedText;
 import dev.balsa.simulator.history.Linearizability;
 import dev.balsa.simulator.history.LinearizabilityResult;
 import dev.balsa.simulator.history.RecordedHistory;
 import dev.balsa.simulator.history.Register;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,7 +43,7 @@ import picocli.CommandLine.Spec;
     })
 public final class CheckHistoryCommand implements Callable<Integer> {
   /** Larger files are rejected, because the search keeps the whole history in memory. */
-  static final long FILE_BYTES_MAX = 64L << 20;
+  static final int FILE_BYTES_MAX = 64 << 20;
 
   @Spec private CommandSpec spec;
 
@@ -116,18 +115,9 @@ public final class CheckHistoryCommand implements Callable<Integer> {
   private static FileResult check(Path file) {
     RecordedHistory history;
     try {
-      if (Files.isRegularFile(file) && Files.size(file) > FILE_BYTES_MAX) {
-        return new FileResult(
-            file,
-            Outcome.UNREADABLE,
-            0,
-            "file is larger than " + FILE_BYTES_MAX + " bytes; split it");
-      }
-      history = RecordedHistory.parse(Files.readAllLines(file));
+      history = RecordedHistory.parse(SavedText.read(file, FILE_BYTES_MAX).lines().toList());
     } catch (NoSuchFileException missing) {
       return new FileResult(file, Outcome.UNREADABLE, 0, "no such file; check the path");
-    } catch (CharacterCodingException binary) {
-      return new FileResult(file, Outcome.UNREADABLE, 0, "file is not valid UTF-8 text");
     } catch (IOException | IllegalArgumentException e) {
       return new FileResult(file, Outcome.UNREADABLE, 0, String.valueOf(e.getMessage()));
     }

@@ -344,7 +344,7 @@ class BackupCommandsTest {
       }
     }
     rejected(ExitCode.USAGE, "--id and --members", "restore", text, "--id", "1", target);
-    rejected(ExitCode.USAGE, "No log found", "backup", path("new"), "--data-dir", path(""));
+    rejected(ExitCode.USAGE, "no log found", "backup", path("new"), "--data-dir", path(""));
     rejected(
         ExitCode.UNAVAILABLE,
         "is not responding",

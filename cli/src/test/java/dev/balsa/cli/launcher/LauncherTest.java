@@ -2,6 +2,7 @@ package dev.balsa.cli.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.cli.Run;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Sources;
 import dev.balsa.testing.SystemTest;
@@ -86,6 +87,18 @@ class LauncherTest {
         .doesNotContain("<-jar>")
         .endsWith("<My Node.java>", "<--help>", "<a b>");
     assertThat(checkout.run(directory, launcher, "run", "Missing.java")).contains("<-jar>");
+  }
+
+  @Test
+  void leavesSourceFileInAnotherEncodingToTheProgram() throws Exception {
+    for (String encoding : List.of("UTF-8", "UTF-16", "ISO-8859-1")) {
+      String text = encoding.equals("UTF-8") ? "\uFEFFclass A {}" : "class É {}";
+      Path file = Files.write(directory.resolve("A.java"), text.getBytes(encoding));
+      assertThat(checkout.run(directory, "a checkout with ü/balsa", "run", "A.java", "-x"))
+          .contains("<-jar>")
+          .endsWith("<run>", "<A.java>");
+      assertThat(Run.of("run", file.toString()).err()).contains("A.java", "Save it");
+    }
   }
 
   @Test

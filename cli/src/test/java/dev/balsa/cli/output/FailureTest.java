@@ -42,7 +42,7 @@ class FailureTest {
     assertThat(odd.code()).isEqualTo(ExitCode.DIVERGED);
     assertThat(odd.faq()).isEqualTo(Faq.DIVERGED);
     assertThat(odd.text())
-        .startsWith("Member 2 has diverged from the majority: the first difference is in")
+        .startsWith("member 2 has diverged from the majority: the first difference is in")
         .contains("entries 1025 to 2048", "0000000000000042 on member 2");
   }
 
@@ -69,22 +69,22 @@ class FailureTest {
         new IllegalArgumentException("port 0; it must be from 1 to 65535"),
         ExitCode.USAGE,
         Faq.USAGE,
-        "Port 0; it must be from 1 to 65535.");
+        "port 0; it must be from 1 to 65535.");
     becomes(
         new RequestException.NotDone(RequestException.NotDone.Reason.NO_LEADER, "no leader"),
         ExitCode.UNAVAILABLE,
         Faq.UNAVAILABLE,
-        "No leader.");
+        "no leader.");
     becomes(
         new RequestException.Unknown("outcome unknown"),
         ExitCode.UNKNOWN,
         Faq.UNKNOWN,
-        "Outcome unknown.");
+        "outcome unknown.");
     becomes(
         new UncheckedIOException(new BindException("in use")),
         ExitCode.ADDRESS_BUSY,
         Faq.ADDRESS_BUSY,
-        "In use.");
+        "in use.");
     becomes(
         new NoSuchFileException("a/b"),
         ExitCode.USAGE,
@@ -95,7 +95,7 @@ class FailureTest {
         ExitCode.USAGE,
         Faq.DIRECTORY,
         "Permission denied: a/b. Check its owner and permissions.");
-    becomes(new IOException("gone"), ExitCode.FAILED, Faq.FAILED, "Gone.");
+    becomes(new IOException("gone"), ExitCode.FAILED, Faq.FAILED, "gone.");
     becomes(
         new IllegalStateException("odd"),
         ExitCode.FAILED,

@@ -94,6 +94,26 @@ class FlagsTest {
   }
 
   @Test
+  void configFileResolvesMergeKeys() throws IOException {
+    Flags flags =
+        file(
+            """
+            \uFEFFx-common: &common {data-dir: orders, name: merged}
+            x-other: &other {<<: *common, max-txn-ops: 010}
+            x-tls: &tls {cert-file: p.crt}
+            name: own
+            <<: [*other, {data-dir: later}]
+            peer-transport-security:
+              <<: *tls
+            """);
+    assertThat(flags.dataDirectory()).isEqualTo(Path.of("orders"));
+    assertThat(flags.text(Flag.NAME)).isEqualTo("own");
+    assertThat(flags.number(Flag.MAX_TXN_OPS)).isEqualTo(8);
+    assertThat(flags.text(Flag.PEER_CERT_FILE)).isEqualTo("p.crt");
+    assertThatThrownBy(() -> file("<<: common")).hasMessageContaining("cannot parse");
+  }
+
+  @Test
   void rejectsInvalidConfigFile() {
     assertThatThrownBy(() -> file("a: b\n c: [")).hasMessageContaining("line 2");
     assertThatThrownBy(() -> file("peer-transport-security: {trusted-ca: x}"))

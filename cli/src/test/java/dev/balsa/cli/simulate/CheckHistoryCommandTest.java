@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,8 +73,7 @@ class CheckHistoryCommandTest {
   void unreadableFileExitsWith2AndOthersAreChecked() throws IOException {
     Path good = file("good.log", WRITTEN);
     Path strange = file("strange.log", WRITTEN + "and so on");
-    Path binary =
-        Files.write(directory.resolve("binary.log"), new byte[] {(byte) 0xff, (byte) 0xfe});
+    Path binary = Files.write(directory.resolve("binary.log"), new byte[] {(byte) 0xe9, 10});
     Path huge = directory.resolve("huge.log");
     try (RandomAccessFile sparse = new RandomAccessFile(huge.toFile(), "rw")) {
       sparse.setLength(CheckHistoryCommand.FILE_BYTES_MAX + 1);
@@ -90,11 +90,40 @@ class CheckHistoryCommandTest {
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.out())
         .contains(strange + ": unreadable: line 3 has an unrecognized format: and so on")
-        .contains(binary + ": unreadable: file is not valid UTF-8 text")
-        .contains(huge + ": unreadable: file is larger than 67108864 bytes")
+        .contains(binary + ": unreadable: " + binary + " is not valid UTF-8 text")
+        .contains(huge + ": unreadable: " + huge + " is larger than 65536 KiB")
         .contains("none.log: unreadable: no such file")
         .contains(directory + ": unreadable: ")
         .contains(good + ": linearizable");
     assertThat(run.err()).contains("5 of 6 histories are not linearizable or cannot be read.");
+  }
+
+  @Test
+  void invisibleCharactersChangeNoVerdict() throws IOException {
+    String text = "\uFEFF" + WRITTEN.replace("\n", "\t\r\n  ") + read("3 ").replace("  ", " ");
+    for (String encoding : List.of("UTF-8", "UTF-16LE")) {
+      Path file = Files.write(directory.resolve("a.log"), text.getBytes(encoding));
+      assertThat(Run.of("check-history", file.toString()).out()).contains(": linearizable: 2");
+    }
+  }
+
+  @Test
+  void historyThatIsNotUnderstoodGetsNoVerdict() throws IOException {
+    String get = "{:process 0, :type :invoke, :f :get, :key \"a\", :value nil}\n";
+    String got = "{:process 0, :type :ok, :f :get, :key \"a\", :value \"\"}\n";
+    for (String text :
+        List.of(
+            "",
+            WRITTEN + read("3 # fine"),
+            WRITTEN + read("3,"),
+            WRITTEN + read("[1 3]"),
+            WRITTEN + read(":timed-out"),
+            WRITTEN + get,
+            get + got.replace("\"a\"", "\"b\""),
+            get + got.replace("}", ", :node \"n1\"}"))) {
+      assertThat(Run.of("check-history", file("a.log", text).toString()).out())
+          .as(text)
+          .contains(": unreadable: ");
+    }
   }
 }

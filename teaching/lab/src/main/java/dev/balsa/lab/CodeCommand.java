@@ -9,6 +9,7 @@ import dev.balsa.lab.code.StageResult;
 import dev.balsa.lab.page.BuiltPage;
 import dev.balsa.lab.submission.ArchiveFiles;
 import dev.balsa.server.ExitCode;
+import dev.balsa.server.SavedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -94,11 +95,11 @@ final class CodeCommand extends SubmissionCommands.SubmissionCommand {
     }
     Checker checker = SubmissionCommands.checker();
     err().println("Checking " + source);
-    List<StageResult> results =
-        checker.check(
-            new String(Files.readAllBytes(source), StandardCharsets.UTF_8),
-            Stage.of(lastStage),
-            this::print);
+    SavedText code = SavedText.of(Files.readAllBytes(source));
+    if (!code.isValid()) {
+      err().println(SavedText.advice(source.toString()));
+    }
+    List<StageResult> results = checker.check(code.text(), Stage.of(lastStage), this::print);
     StageResult last = results.getLast();
     String replay =
         last.replay().isEmpty() ? "" : writeReplay(directory.resolve(REPLAY), last.replay());

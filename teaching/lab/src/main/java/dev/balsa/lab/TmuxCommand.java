@@ -104,15 +104,13 @@ final class TmuxCommand implements Callable<Integer> {
     // A single command line, because the server exits when it has no session and no client.
     List<String> start =
         new ArrayList<>(replace ? List.of("kill-session", "-t", "=" + session, ";") : List.of());
-    start.addAll(
-        List.of(
-            "new-session", "-d", "-s", session, "-x", "160", "-y", "48", "-c", directory(layout)));
-    tmux(start.toArray(String[]::new));
+    start.addAll(List.of("new-session", "-d", "-s", session, "-x", "160", "-y", "48"));
+    openPane(layout, start.toArray(String[]::new));
     tmux("set-option", "-t", session, "mouse", "on");
     tmux("set-option", "-t", session, "pane-border-status", "top");
     tmux("set-option", "-t", session, "pane-border-format", " #{pane_title} ");
     nameKeys(session);
-    tmux("split-window", "-h", "-t", session + ":0.0", "-c", directory(layout));
+    openPane(layout, "split-window", "-h", "-t", session + ":0.0");
     splitIntoRows(session, 0, layout);
     splitIntoRows(session, size, layout);
     for (long node : layout.nodes()) {
@@ -172,7 +170,7 @@ final class TmuxCommand implements Callable<Integer> {
     for (int row = 1; row < rows; row++) {
       int share = 100 - 100 / (rows - row + 1);
       String above = session + ":0." + (pane + row - 1);
-      tmux("split-window", "-v", "-l", share + "%", "-t", above, "-c", directory(layout));
+      openPane(layout, "split-window", "-v", "-l", share + "%", "-t", above);
     }
   }
 
@@ -219,13 +217,23 @@ final class TmuxCommand implements Callable<Integer> {
     tmux("send-keys", "-t", target, "clear; " + command, "Enter");
   }
 
+  /** A pane inherits the client's directory. In the option -c, tmux would interpret # and ;. */
+  private static void openPane(Layout layout, String... arguments)
+      throws IOException, InterruptedException {
+    run(command(arguments).directory(layout.directory().toAbsolutePath().toFile()));
+  }
+
   private static void tmux(String... arguments) throws IOException, InterruptedException {
-    Process process = command(arguments).start();
+    run(command(arguments));
+  }
+
+  private static void run(ProcessBuilder command) throws IOException, InterruptedException {
+    Process process = command.start();
     String errors = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
     if (process.waitFor() != 0) {
       throw new IOException(
-          "'tmux %s' failed: %s%nSee: balsa faq lab-tmux-fails"
-              .formatted(String.join(" ", arguments), errors.strip()));
+          "'%s' failed: %s%nSee: balsa faq lab-tmux-fails"
+              .formatted(String.join(" ", command.command()), errors.strip()));
     }
   }
 

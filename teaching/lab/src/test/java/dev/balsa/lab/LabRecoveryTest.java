@@ -111,7 +111,7 @@ class LabRecoveryTest {
   @Test
   void tmuxResumesOrReplacesTheSessionOfAClosedTerminal() throws Exception {
     Prerequisites.program("tmux");
-    String dir = directory.resolve("lab").toString();
+    String dir = directory.resolve("Sem6#DS ##[#{x}/lab;").toString();
     String port = Integer.toString(LabNodeTest.freeLayout(directory, 1).basePort());
     String[] tmux = {"lab", "tmux", "--detached", "--size=1", "--dir", dir, "--base-port", port};
     ProcessRegistry registry = new ProcessRegistry(Path.of(dir));

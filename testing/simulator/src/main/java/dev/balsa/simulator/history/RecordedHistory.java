@@ -17,15 +17,19 @@ import org.jspecify.annotations.Nullable;
  * key. The value of a {@code :cas} is {@code "[EXPECTED NEW]"}.
  */
 public final class RecordedHistory {
+  private static final String STRING = "\"[^\"\\\\]*+(?:\\\\.[^\"\\\\]*+)*+\"";
   private static final Pattern TABBED =
       Pattern.compile(
-          "INFO {2}jepsen\\.util -"
-              + " (\\d{1,9})\\s+:(invoke|ok|fail|info)\\s+:(read|write|cas)\\s+(.*)");
+          "INFO\\s+jepsen\\.util\\s+-"
+              + "\\s+(\\d{1,9})\\s+:(invoke|ok|fail|info)\\s+:(read|write|cas)\\s+(.*)");
   private static final Pattern BRACED =
       Pattern.compile(
-          "\\{:process (\\d{1,9}), :type :(invoke|ok|fail|info), :f :(get|put|append|cas), :key"
-              + " \"(.*?)\", :value (nil|\".*\")\\}");
+          "\\{:process (\\d{1,9}), :type :(invoke|ok|fail|info), :f :(get|put|append|cas),"
+              + (" :key (" + STRING + "), :value (nil|" + STRING + ")\\}"));
   private static final Pattern PAIR = Pattern.compile("\\[(\\S*) (\\S+)\\]");
+
+  /** A value in the column format. Anything else, such as a comment, would be compared as text. */
+  private static final Pattern VALUE = Pattern.compile("[\\p{L}\\p{N}_.+-]+|" + STRING);
 
   private final Register model;
   private final List<Operation<Register.Action>> operations;
@@ -49,19 +53,21 @@ public final class RecordedHistory {
    * Parses a history.
    *
    * @param lines the lines of the file; blank lines are skipped
-   * @throws IllegalArgumentException if a line is malformed
+   * @throws IllegalArgumentException if a line is malformed, or there is no event
    */
   public static RecordedHistory parse(List<String> lines) {
-    Register model = Register.EMPTY;
+    Event first = null;
     Map<Integer, Event> open = new TreeMap<>();
     List<Operation<Register.Action>> operations = new ArrayList<>();
     for (int i = 0; i < lines.size(); i++) {
       if (lines.get(i).isBlank()) {
         continue;
       }
-      Event event = event(lines.get(i), i + 1);
-      if (event.braced) {
-        model = new Register("");
+      Event event = event(lines.get(i).strip(), i + 1);
+      first = first == null ? event : first;
+      if (event.braced != first.braced) {
+        throw new IllegalArgumentException(
+            "line " + event.line + " has another format than line " + first.line);
       }
       if (event.type.equals("invoke")) {
         if (open.put(event.client, event) != null) {
@@ -75,7 +81,7 @@ public final class RecordedHistory {
         continue;
       }
       Event asked = open.remove(event.client);
-      if (asked == null || !asked.name.equals(event.name)) {
+      if (asked == null || !asked.name.equals(event.name) || !asked.key.equals(event.key)) {
         throw new IllegalArgumentException(
             "line "
                 + (i + 1)
@@ -85,11 +91,14 @@ public final class RecordedHistory {
       }
       add(operations, asked, event);
     }
+    if (first == null) {
+      throw new IllegalArgumentException("the history has no events");
+    }
     for (Event asked : open.values()) {
       add(operations, asked, null);
     }
     operations.sort((a, b) -> Long.compare(a.invoked(), b.invoked()));
-    return new RecordedHistory(model, operations);
+    return new RecordedHistory(first.braced ? new Register("") : Register.EMPTY, operations);
   }
 
   private record Event(
@@ -110,17 +119,21 @@ public final class RecordedHistory {
     Matcher braced = BRACED.matcher(line);
     if (braced.matches()) {
       String value = braced.group(5);
-      String text = value.equals("nil") ? "" : value.substring(1, value.length() - 1);
+      String text = value.equals("nil") ? "" : unquoted(value);
       return new Event(
           number,
           true,
           Integer.parseInt(braced.group(1)),
           braced.group(2),
           braced.group(3),
-          braced.group(4),
+          unquoted(braced.group(4)),
           text);
     }
     throw new IllegalArgumentException("line " + number + " has an unrecognized format: " + line);
+  }
+
+  private static String unquoted(String string) {
+    return string.substring(1, string.length() - 1);
   }
 
   private static void add(
@@ -153,14 +166,18 @@ public final class RecordedHistory {
               + asked.value);
     }
     return new Register.Action.CompareAndSet(
-        value(asked.braced, pair.group(1)), value(asked.braced, pair.group(2)), done);
+        value(asked, pair.group(1)), value(asked, pair.group(2)), done);
   }
 
   private static String value(Event event) {
-    return value(event.braced, event.value);
+    return value(event, event.value);
   }
 
-  private static String value(boolean braced, String text) {
-    return !braced && text.equals("nil") ? Register.ABSENT : text;
+  private static String value(Event event, String text) {
+    if (!event.braced && !VALUE.matcher(text).matches()) {
+      throw new IllegalArgumentException(
+          "line " + event.line + ": expected nil, a number, a word or a string, but got " + text);
+    }
+    return !event.braced && text.equals("nil") ? Register.ABSENT : text;
   }
 }
