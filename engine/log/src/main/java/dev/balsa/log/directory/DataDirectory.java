@@ -154,6 +154,16 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
   }
 
   /**
+   * Deletes the files of a stopped member, including those that were {@linkplain #setAside set
+   * aside}. The directory and all other files remain.
+   *
+   * @return whether there were any
+   */
+  public static boolean deleteOwnFiles(Path directory) throws IOException {
+    return DirectoryArchive.deleteOwnFiles(directory);
+  }
+
+  /**
    * Deletes the data that was {@linkplain #setAside set aside}, if this member is a replacement
    * that has {@linkplain #joined joined} its cluster. Thread-safe.
    *

@@ -86,6 +86,18 @@ final class DirectoryArchive {
     return archives;
   }
 
+  static boolean deleteOwnFiles(Path directory) throws IOException {
+    boolean found = !deleteAll(directory).isEmpty();
+    FileDisk disk = FileDisk.at(directory.toRealPath());
+    for (String name : disk.list()) {
+      if (isData(name) || name.equals(MARK) || name.equals(DirectoryLock.NAME)) {
+        disk.delete(name);
+        found = true;
+      }
+    }
+    return found;
+  }
+
   static boolean isData(String name) {
     return IdentityFile.isSlot(name)
         || SegmentHeader.idOf(name) > 0

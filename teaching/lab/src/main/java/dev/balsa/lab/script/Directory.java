@@ -1,6 +1,7 @@
 package dev.balsa.lab.script;
 
-import dev.balsa.faults.FileTrees;
+import dev.balsa.core.ClusterLevel;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.lab.nodefiles.ConsoleWording;
 import dev.balsa.lab.nodefiles.DirectorySettings;
 import dev.balsa.lab.nodefiles.Layout;
@@ -8,11 +9,15 @@ import dev.balsa.lab.page.Recording;
 import dev.balsa.lab.process.ProcessRecord;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.process.Shell;
+import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.directory.DataDirectoryException;
+import dev.balsa.log.directory.StoredMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.commons.io.file.PathUtils;
 
 /** Creates and clears working directories. Only files with names that the lab uses are deleted. */
 public final class Directory {
@@ -23,7 +28,8 @@ public final class Directory {
    * and saves the layout's number of nodes, so that later commands address the same cluster.
    *
    * @return the names of the deleted files
-   * @throws IOException if a node of the directory is running, in which case nothing is deleted
+   * @throws IOException if a node of the directory is running or its data is not a lab's, in which
+   *     case nothing is deleted
    */
   public static List<String> clear(Layout layout) throws IOException {
     List<ProcessRecord> alive = new ProcessRegistry(layout.directory()).alive();
@@ -36,18 +42,31 @@ public final class Directory {
               + "); stop it first: balsa lab stop --all --dir "
               + Shell.quote(layout.directory()));
     }
+    Layout all = new Layout(layout.directory(), Layout.SIZE_MAX, layout.basePort());
+    for (long node : all.nodes()) {
+      if (isOfAnotherCluster(all.store(node))) {
+        throw new IOException(
+            all.store(node) + " has the data of a cluster that is not a lab; use another --dir");
+      }
+    }
     Files.createDirectories(layout.hidden("."));
     List<String> deleted = new ArrayList<>();
     if (Files.deleteIfExists(layout.directory().resolve(Recording.FILE))) {
       deleted.add(Recording.FILE);
     }
-    Layout all = new Layout(layout.directory(), Layout.SIZE_MAX, layout.basePort());
     for (long node : all.nodes()) {
       for (Path path : made(all, node)) {
-        if (Files.exists(path)) {
-          FileTrees.delete(path);
+        if (Files.deleteIfExists(path)) {
           deleted.add(layout.directory().relativize(path).toString());
         }
+      }
+      Path store = all.store(node);
+      if (Files.isDirectory(store) && DataDirectory.deleteOwnFiles(store)) {
+        boolean isEmpty = !Files.isSymbolicLink(store) && PathUtils.isEmptyDirectory(store);
+        if (isEmpty) {
+          Files.delete(store);
+        }
+        deleted.add((isEmpty ? "" : "the node's data in ") + store.getFileName());
       }
     }
     for (long node : layout.nodes()) {
@@ -55,6 +74,16 @@ public final class Directory {
     }
     DirectorySettings.read(layout.directory()).with(layout.size(), null).write(layout.directory());
     return deleted;
+  }
+
+  private static boolean isOfAnotherCluster(Path store) {
+    try {
+      StoredMember member = StoredMember.at(store, ClusterLevel.LATEST);
+      return member != null
+          && member.identity().clusterId() != MemberConfig.id(Layout.CLUSTER_NAME);
+    } catch (DataDirectoryException damaged) {
+      return false; // The lab's experiments damage files, and a reset must get rid of them.
+    }
   }
 
   private static List<Path> made(Layout layout, long node) {
@@ -70,7 +99,6 @@ public final class Directory {
     made.add(layout.hidden("node" + node + ".err"));
     made.add(layout.hidden("node" + node + ".process"));
     made.add(layout.transcript(node));
-    made.add(layout.store(node));
     return made;
   }
 }

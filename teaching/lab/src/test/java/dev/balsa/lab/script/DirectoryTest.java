@@ -3,9 +3,12 @@ package dev.balsa.lab.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.faults.FileTrees;
 import dev.balsa.lab.nodefiles.DirectorySettings;
 import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.process.RunningNode;
+import dev.balsa.log.directory.Bootstrap;
+import dev.balsa.log.directory.DataDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -18,7 +21,7 @@ class DirectoryTest {
   void deletesOnlyLabFilesAndRecreatesConsoleLogs() throws Exception {
     Layout layout = new Layout(directory, 3, 8000);
     Files.createDirectories(layout.store(1));
-    Files.writeString(layout.store(1).resolve("segment"), "x");
+    Files.writeString(layout.store(1).resolve("0000000001.segment"), "x");
     Files.writeString(layout.mirrors(1).log(), "x\n");
     Files.writeString(layout.mirrors(2).state(), "{}\n");
     Files.writeString(layout.customLog(3), "Leader is now: None\n");
@@ -54,5 +57,37 @@ class DirectoryTest {
           .hasMessageContaining("stop --all");
       assertThat(layout.mirrors(1).log()).hasContent("x");
     }
+  }
+
+  private static void createMember(Path store, long clusterId) throws Exception {
+    DataDirectory.open(store, clusterId, 1, Bootstrap.JOINING).close();
+  }
+
+  @Test
+  void keepsOtherFilesInTheNodesDirectories() throws Exception {
+    Layout layout = new Layout(directory, 3, 8000);
+    for (long node : layout.nodes()) {
+      createMember(layout.store(node), layout.cluster().clusterId());
+    }
+    DataDirectory.setAside(layout.store(2));
+    Path notes = Files.writeString(layout.store(1).resolve("notes.txt"), "keep");
+    Path file = Files.writeString(layout.store(4), "keep");
+    Files.createDirectory(layout.store(5));
+
+    assertThat(Directory.clear(layout))
+        .containsExactly("the node's data in node1", "node2", "node3");
+    assertThat(layout.store(1).toFile().listFiles()).containsExactly(notes.toFile());
+    assertThat(file).hasContent("keep");
+    assertThat(layout.store(5)).isDirectory();
+  }
+
+  @Test
+  void deletesNothingBesideTheDataOfAnotherCluster() throws Exception {
+    Layout layout = new Layout(directory, 3, 8000);
+    createMember(layout.store(1), layout.cluster().clusterId());
+    createMember(layout.store(2), 7);
+    var before = FileTrees.digests(directory);
+    assertThatThrownBy(() -> Directory.clear(layout)).hasMessageContaining("node2 has the data");
+    assertThat(FileTrees.digests(directory)).isEqualTo(before);
   }
 }
