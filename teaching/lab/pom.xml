@@ -35,6 +35,10 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-csv</artifactId>
+    </dependency>
+    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
@@ -44,6 +48,14 @@
     <resources>
       <resource>
         <directory>src/main/resources</directory>
+      </resource>
+      <!-- The class page shows the wording of the quiz's questions. -->
+      <resource>
+        <directory>../page/src/main/page/quiz</directory>
+        <targetPath>dev/balsa/lab/grading</targetPath>
+        <includes>
+          <include>texts-questions.js</include>
+        </includes>
       </resource>
       <!-- 'lab code' gives students the sources of its API, for the Javadoc. -->
       <resource>

@@ -9,6 +9,7 @@ import dev.balsa.server.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -71,6 +72,12 @@ final class InitCommand implements Callable<Integer> {
     Student student;
     Course course;
     try {
+      for (String typed : Arrays.asList(srn, name, section)) {
+        if (typed != null && Student.isPlaceholder(typed)) {
+          throw new IllegalArgumentException(
+              "'" + typed + "' is a placeholder. Fill in your own number, name and section.");
+        }
+      }
       Course requested = profile == null ? Course.DEFAULT : Course.read(profile);
       directory =
           named != null

@@ -6,9 +6,12 @@ import dev.balsa.lab.code.Checker;
 import dev.balsa.lab.evidence.Browser;
 import dev.balsa.lab.evidence.EvidencePage;
 import dev.balsa.lab.grading.ChallengeJar;
+import dev.balsa.lab.grading.CsvTable;
 import dev.balsa.lab.grading.GradeTable;
 import dev.balsa.lab.grading.Grading;
+import dev.balsa.lab.grading.Points;
 import dev.balsa.lab.grading.ProgressBar;
+import dev.balsa.lab.grading.ReportDirectory;
 import dev.balsa.lab.grading.Result;
 import dev.balsa.lab.grading.Row;
 import dev.balsa.lab.nodefiles.DirectorySettings;
@@ -217,7 +220,12 @@ final class SubmissionCommands {
       }
       requireStopped(directory);
       Course course = course(null, directory);
-      String missing = course.missingOptions(Student.of(directory));
+      String missing;
+      try {
+        missing = course.missingOptions(Student.of(directory));
+      } catch (IOException invalid) {
+        throw new ExitException(ExitCode.FAILED, invalid.getMessage());
+      }
       if (!missing.isEmpty()) {
         throw new ExitException(
             ExitCode.USAGE,
@@ -240,8 +248,10 @@ final class SubmissionCommands {
                           : missingFile));
         }
       }
+      Row row = new Row(result, "", "", "", null);
       String name = course.archive(inspection.student());
-      Path archive = shown(Archive.write(directory, name, reports(directory, name, inspection)));
+      Path archive =
+          shown(Archive.write(directory, name, reports(directory, name, inspection, row, course)));
       if (json) {
         out().println(GradeTable.json(result).text("archive", archive.toString()).end());
       } else {
@@ -271,14 +281,18 @@ final class SubmissionCommands {
     }
 
     /** Writes the report into the working directory, and returns the files to add, by name. */
-    private Map<String, byte[]> reports(Path directory, String name, Inspection inspection)
+    private Map<String, byte[]> reports(
+        Path directory, String name, Inspection inspection, Row row, Course course)
         throws IOException, InterruptedException {
       Layout layout = DirectorySettings.read(directory).layout(directory);
       List<String> machine = MachineFacts.gather(layout).lines();
       Path html = directory.resolve(name + ".html");
       Path pdf = directory.resolve(name + ".pdf");
       String title = String.valueOf(shown(directory).getFileName());
-      Files.write(html, EvidencePage.html(inspection, title, machine).getBytes(UTF_8));
+      Files.write(
+          html,
+          GradeTable.report(EvidencePage.html(inspection, title, machine), row, course)
+              .getBytes(UTF_8));
       Map<String, byte[]> reports = new TreeMap<>();
       reports.put(ArchiveFiles.REPORT, Files.readAllBytes(html));
       reports.put(ArchiveFiles.MACHINE, (String.join("\n", machine) + "\n").getBytes(UTF_8));
@@ -355,9 +369,11 @@ final class SubmissionCommands {
       mixinStandardHelpOptions = true,
       description = {
         "Grades a class and prints one row per student.",
-        "Searches a directory or ZIP file, such as a bulk download from Moodle, Canvas or "
-            + "Blackboard, and grades each student's newest upload. Nothing in an upload is"
+        "Searches a directory or ZIP file, such as a bulk download from Moodle, Canvas, "
+            + "Blackboard or Brightspace, and grades each student's newest upload. Nothing in an upload is"
             + " executed without --run-code.",
+        "Also writes a report for each student, a page for the class and, with --class, a"
+            + " gradebook. Files that count for nobody are listed on standard error.",
         "Exit codes: 0 the class was graded, even if students failed; 1 no submission was found, or "
             + "the challenges cannot be replayed; 2 invalid usage."
       },
@@ -365,7 +381,7 @@ final class SubmissionCommands {
         "",
         "Examples:",
         "  balsa lab grade submissions.zip",
-        "  balsa lab grade --course cs440.properties submissions.zip"
+        "  balsa lab grade --course cs440.properties --class list.csv submissions.zip"
       })
   static final class Grade extends SubmissionCommand {
     static final class Format {
@@ -384,14 +400,23 @@ final class SubmissionCommands {
     @Option(
         names = "--course",
         paramLabel = "FILE",
-        description = "The course profile that the students used (default: the built-in profile).")
+        description = "The course profile, with the points (default: the built-in profile).")
     private @Nullable Path profile;
+
+    @Option(
+        names = "--class",
+        paramLabel = "FILE",
+        description =
+            "The class list as CSV. Its copy with everyone's points is "
+                + ReportDirectory.GRADEBOOK
+                + ", beside the reports.")
+    private @Nullable Path classList;
 
     @Option(
         names = "--reports",
         paramLabel = "DIR",
         description =
-            "Output directory for each student's report, code and answers (default: ${DEFAULT-VALUE}).")
+            "Output directory for the reports, the code and the answers (default: ${DEFAULT-VALUE}).")
     private Path reports = Path.of("balsa-reports");
 
     @Option(names = "--need-quiz", description = "Fail students who have no valid quiz.json.")
@@ -417,10 +442,8 @@ final class SubmissionCommands {
             ExitCode.USAGE,
             "Cannot write reports to " + shown(reports) + ". Choose a directory with --reports.");
       }
-      ProgressBar progress = new ProgressBar(err(), ProgressBar.standardErrorIsTerminal());
-      List<Row> rows =
-          grading(course, needsQuiz, runsCode ? checker() : null)
-              .grade(download, reports, progress);
+      Grading.Grades grades = grade(course);
+      List<Row> rows = grades.rows();
       Optional<String> failure = challengeJar.failure();
       if (failure.isPresent()) {
         // A table would show every student with no solved challenge.
@@ -432,6 +455,10 @@ final class SubmissionCommands {
       } else if (!rows.isEmpty()) {
         (format.csv ? table.csv() : table.text()).forEach(out()::println);
       }
+      if (!grades.unmatched().isEmpty()) {
+        err().println("These files count for nobody:");
+        grades.unmatched().forEach(file -> err().println("  " + file));
+      }
       if (rows.stream().allMatch(row -> row.result().student().equals(Student.NONE))) {
         throw new ExitException(
             ExitCode.FAILED,
@@ -439,10 +466,32 @@ final class SubmissionCommands {
                 + download
                 + ". Expected ZIP archives created by 'balsa lab submit'.");
       }
-      if (rows.stream().anyMatch(row -> !row.report().isEmpty())) {
-        err().println("Reports: " + shown(reports));
+      err().println("Reports: " + shown(reports));
+      err().println("Class page: " + shown(reports.resolve(ReportDirectory.CLASS_PAGE)));
+      if (classList != null) {
+        err().println("Gradebook: " + shown(reports.resolve(ReportDirectory.GRADEBOOK)));
       }
       return ExitCode.DONE;
+    }
+
+    private Grading.Grades grade(Course course)
+        throws ExitException, IOException, InterruptedException {
+      if (classList != null) {
+        requireExists(classList);
+        if (Points.needCode(course) && !runsCode) {
+          throw new ExitException(
+              ExitCode.USAGE,
+              "The course profile gives points for the code, so the gradebook needs --run-code.");
+        }
+      }
+      ProgressBar progress = new ProgressBar(err(), ProgressBar.standardErrorIsTerminal());
+      try {
+        return grading(course, needsQuiz, runsCode ? checker() : null)
+            .grade(
+                download, classList == null ? null : CsvTable.read(classList), reports, progress);
+      } catch (IllegalArgumentException ambiguous) {
+        throw new ExitException(ExitCode.USAGE, ambiguous.getMessage());
+      }
     }
   }
 }

@@ -81,6 +81,7 @@ class SubmissionCommandsTest {
     assertThat(lab("grade", directory.toString(), "--reports", directory + "/reports"))
         .isEqualTo(ExitCode.FAILED.number());
     assertThat(printed.toString()).contains("Cannot replay the challenges.");
+    assertThat(directory.resolve("reports")).doesNotExist();
   }
 
   @Test
@@ -273,5 +274,14 @@ class SubmissionCommandsTest {
     assertThat(lab("grade", dir.toString(), "--course", profile))
         .isEqualTo(ExitCode.USAGE.number());
     assertThat(printed.toString()).contains("line 1: unknown key 'color'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--id=NUMBER", "--name=Your Name", "--name=name", "--section=SECTION"})
+  void initRejectsPlaceholders(String option) {
+    assertThat(lab("init", "--dir", directory.toString(), option))
+        .isEqualTo(ExitCode.USAGE.number());
+    assertThat(printed.toString()).contains("is a placeholder");
+    assertThat(directory).isEmptyDirectory();
   }
 }

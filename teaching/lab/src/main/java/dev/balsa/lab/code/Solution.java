@@ -53,8 +53,7 @@ final class Solution {
    * @throws Finding.Failure if the code does not compile or breaks one of the {@link Restrictions}
    */
   static Solution compile(String source, Path scratch) throws IOException {
-    Path file =
-        Files.writeString(scratch.resolve(Checker.SOURCE), source.replaceFirst("^\\uFEFF", ""));
+    Path file = Files.writeString(scratch.resolve(Checker.SOURCE), source);
     Path classes = Files.createDirectory(scratch.resolve("classes"));
     Path api = Project.writeApi(scratch);
     JavaCompiler javac = ToolProvider.getSystemJavaCompiler();

@@ -6,11 +6,11 @@ import dev.balsa.core.Bytes;
 import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.submission.ArchiveFiles;
 import dev.balsa.lab.submission.Inspection;
-import dev.balsa.lab.submission.Quiz;
 import dev.balsa.lab.submission.Scenes;
 import dev.balsa.lab.submission.Step;
 import dev.balsa.lab.transcript.Moment;
 import dev.balsa.lab.transcript.Moment.Committed;
+import dev.balsa.server.SavedText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * files that the student wrote. It shows nothing of a rejected run.
  */
 public final class EvidencePage {
+  private static final String MAIN = "<main>";
   private static final long BEFORE_NANOS = 2_000_000_000L;
 
   private static final String ELECTION =
@@ -47,6 +48,16 @@ public final class EvidencePage {
       h2 { font-size: 19px; margin: 0 0 4px; }
       header p, .soft { color: var(--soft); }
       .fault { color: var(--harm); font-weight: 600; overflow-wrap: anywhere; }
+      .passed { color: var(--good); font-weight: 600; }
+      a { color: #0072b2; }
+      table { border-collapse: collapse; width: 100%; }
+      th, td { text-align: left; padding: 4px 14px 4px 0; vertical-align: top; }
+      td { border-top: 1px solid var(--line); }
+      td.fault { overflow-wrap: normal; }
+      td.remarks { border: 0; padding: 0 0 6px 20px; color: var(--soft); font-size: 13px; }
+      td.remarks, dd, li { white-space: pre-wrap; overflow-wrap: anywhere; }
+      dt { font-size: 13px; margin-top: 10px; }
+      dd { margin: 0; }
       section { border-top: 1px solid var(--line); padding: 22px 0 14px; break-inside: avoid; }
       ul { list-style: none; margin: 4px 0 14px; padding: 0; }
       li b { color: var(--good); font-weight: 600; }
@@ -58,8 +69,7 @@ public final class EvidencePage {
       svg { display: block; width: 100%; height: auto; font-size: 12px; }
       .title { font-weight: 600; font-size: 13px; }
       .time { fill: var(--soft); text-anchor: middle; font-size: 11px; }
-      .value, .ended { fill: var(--soft); font-size: 11px; }
-      .before { text-anchor: end; }
+      .value, .ended { fill: var(--soft); font: 11px ui-monospace, "Liberation Mono", monospace; }
       .tick { stroke: var(--line); }
       .runs { stroke: #85847f; stroke-width: 2; }
       .start { fill: #fff; stroke: #85847f; stroke-width: 2; }
@@ -81,7 +91,7 @@ public final class EvidencePage {
   }
 
   /**
-   * Returns the report as HTML.
+   * Returns the report as HTML, to which {@link #withResult} adds the result.
    *
    * @param directory the name of the working directory
    * @param machine the findings of step 1a, one per line
@@ -90,11 +100,44 @@ public final class EvidencePage {
     return new EvidencePage(inspection, directory).html(machine);
   }
 
-  /** Returns a report from {@link #html} in which a reason for rejecting the run replaces it. */
-  public static String withoutRun(String html, String reason) {
-    return html.substring(0, html.indexOf("<main>"))
-        + fault(reason)
-        + html.substring(html.indexOf("</main>") + "</main>".length());
+  /** Returns a report from {@link #html} without the run. */
+  public static String withoutRun(String html) {
+    return html.substring(0, html.indexOf(MAIN) + MAIN.length())
+        + html.substring(html.indexOf("</main>"));
+  }
+
+  /**
+   * Returns a report from {@link #html} that begins with the student's result.
+   *
+   * @param fault why the student fails, or ""
+   * @param table a row of headings and a row of cells
+   */
+  public static String withResult(
+      String html, String fault, List<List<String>> table, List<String> notes) {
+    StringBuilder out = new StringBuilder(html.substring(0, html.indexOf(MAIN)));
+    out.append(fault.isEmpty() ? "<p class=\"passed\">✓ Passed</p>\n" : fault(fault));
+    out.append("<table>")
+        .append(Markup.row("th", table.getFirst()))
+        .append(Markup.row("td", table.getLast()));
+    out.append("</table>\n<ul class=\"soft\">");
+    notes.forEach(note -> out.append("<li>").append(text(note)).append("</li>\n"));
+    return out.append("</ul>\n").append(html, html.indexOf(MAIN), html.length()).toString();
+  }
+
+  /** Returns the start of a page in the style of a report, up to the title in an open header. */
+  public static String head(String title) {
+    return """
+    <!doctype html>
+    <html lang="en"><head><meta charset="utf-8">
+    <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+    <meta name="viewport" content="width=device-width">
+    <title>%1$s</title>
+    <style>
+    %2$s</style></head>
+    <body>
+    <header><h1>%1$s</h1>
+    """
+        .formatted(text(title), STYLE);
   }
 
   private static String fault(String reason) {
@@ -104,29 +147,17 @@ public final class EvidencePage {
   private String html(List<String> machine) {
     String section = inspection.student().section();
     String who = inspection.student().name() + ", " + inspection.student().srn();
-    out.append("<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n")
-        .append("<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; ")
-        .append("style-src 'unsafe-inline'\">\n")
-        .append("<meta name=\"viewport\" content=\"width=device-width\">\n<title>")
-        .append(text(directory))
-        .append("</title>\n<style>\n")
-        .append(STYLE)
-        .append("</style></head>\n<body>\n<header><h1>")
-        .append(text(directory))
-        .append("</h1>\n<p>")
+    out.append(head(directory))
+        .append("<p>")
         .append(text(section.isEmpty() ? who : who + ", section " + section))
         .append("</p>\n<p>")
-        .append(text(quiz()))
         .append(inspection.code() == null ? " No " + ArchiveFiles.CODE + " was included." : "");
     ArchiveFiles.WRITTEN_WORK.stream()
         .filter(file -> !inspection.writtenWork().containsKey(file))
         .forEach(file -> out.append(" No ").append(file).append(" was included."));
-    inspection.notes().forEach(note -> out.append("</p>\n<p>").append(text(note)));
-    out.append("</p></header>\n<main>");
+    out.append("</p></header>\n").append(MAIN);
     if (inspection.run() instanceof Inspection.Run.Accepted run) {
       run(run, machine);
-    } else {
-      out.append(fault(inspection.rejectionReason()));
     }
     out.append("</main>\n");
     inspection.writtenWork().forEach(this::listing);
@@ -139,6 +170,7 @@ public final class EvidencePage {
   private void run(Inspection.Run.Accepted run, List<String> machine) {
     run.steps().stream()
         .filter(step -> !step.outcome().passed())
+        .skip(1) // The result names the first.
         .forEach(step -> out.append(fault(step.part() + ": " + step.outcome().text())));
     out.append("<p class=\"soft\">The diagrams were generated from the nodes' transcripts. ")
         .append("Each has one timeline per node. A circle marks a start, a cross ")
@@ -161,12 +193,13 @@ public final class EvidencePage {
   private void listing(String file, Bytes content) {
     out.append(
         "<section><h2>%s</h2><pre>%s</pre></section>\n"
-            .formatted(file, text(content.utf8().replace("\r", "").replace("\t", "    "))));
-  }
-
-  private String quiz() {
-    Quiz quiz = inspection.quiz();
-    return quiz == null ? "No quiz result was included." : "Quiz score: " + quiz + ".";
+            .formatted(
+                file,
+                text(
+                    SavedText.of(content.toArray())
+                        .text()
+                        .replace("\r", "")
+                        .replace("\t", "    "))));
   }
 
   private void picture(

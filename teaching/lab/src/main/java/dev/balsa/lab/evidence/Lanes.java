@@ -10,6 +10,7 @@ import dev.balsa.lab.transcript.Moment.Elected;
 import dev.balsa.lab.transcript.Moment.Exited;
 import dev.balsa.lab.transcript.Moment.LeaderChanged;
 import dev.balsa.lab.transcript.Moment.Started;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -21,14 +22,17 @@ final class Lanes {
   private static final double LEFT = 130;
   private static final double RIGHT = 24;
   private static final double TOP = 44;
-  private static final double LANE = 58;
+  private static final double LANE = 76;
   private static final double BAR = 22;
-  private static final double CHAR_WIDTH = 6.3;
+  private static final double CHAR_WIDTH = 6.7;
   private static final double NANOS_PER_SECOND = 1e9;
   private static final double[] STEPS = {0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 60, 120, 300, 600, 3_600};
   private static final int TICKS_MAX = 12;
   private static final int COLORS = 5;
 
+  private record Label(double y, double left, double right) {}
+
+  private final List<Label> labels = new ArrayList<>();
   private final Layout layout;
   private final List<Moment> moments;
   private final long from;
@@ -148,7 +152,7 @@ final class Lanes {
     out.append("\" rx=\"3\"/>\n");
     String label = "leader, term " + leads.term();
     if (width > label.length() * CHAR_WIDTH + 12) {
-      drawText(left + 8, y + 15, "on " + color(leads.term()), label);
+      label(label, "on " + color(leads.term()), left + 8, y + 15);
     }
   }
 
@@ -168,27 +172,37 @@ final class Lanes {
       case Exited exited -> {
         line(x - 5, y + BAR / 2 - 5, x + 5, y + BAR / 2 + 5, "end");
         line(x - 5, y + BAR / 2 + 5, x + 5, y + BAR / 2 - 5, "end");
-        beside(x, y + 15, exited.killed() ? "killed" : "stopped", "ended");
+        label(exited.killed() ? "killed" : "stopped", "ended", x - 5, y - 2);
       }
       case Committed committed -> {
-        out.append("<rect class=\"").append(color(committed.term())).append("\" x=\"");
-        out.append(length(x - 4)).append("\" y=\"").append(length(y + BAR + 7));
-        out.append("\" width=\"8\" height=\"8\"/>\n");
         String command = committed.command();
-        beside(
-            x,
-            y + BAR + 15,
-            command.length() > 60 ? command.substring(0, 59) + "…" : command,
-            "value");
+        out.append("<rect class=\"").append(color(committed.term())).append("\" x=\"");
+        out.append(length(x - 4)).append("\" y=\"").append(length(y + BAR + 4));
+        out.append("\" width=\"8\" height=\"8\"><title>")
+            .append(text(command))
+            .append("</title></rect>\n");
+        String shown = command.length() > 60 ? command.substring(0, 59) + "…" : command;
+        label(shown, "value", x - 4, y + BAR + 24, y + BAR + 38);
       }
       default -> {}
     }
   }
 
-  /** Draws a label to the right of a mark, or to the left if it does not fit. */
-  private void beside(double x, double y, String words, String kind) {
-    boolean fits = x + 9 + words.length() * CHAR_WIDTH < WIDTH;
-    drawText(fits ? x + 9 : x - 9, y, fits ? kind : kind + " before", words);
+  /** Draws a label on the first of the baselines where it covers no other one, if there is one. */
+  private void label(String words, String kind, double x, double... baselines) {
+    double width = words.length() * CHAR_WIDTH;
+    double left = Math.min(x, WIDTH - width);
+    for (double y : baselines) {
+      if (labels.stream()
+          .noneMatch(other ->
+              other.y == y
+                  && other.left < left + width + CHAR_WIDTH
+                  && left < other.right + CHAR_WIDTH)) {
+        labels.add(new Label(y, left, left + width));
+        drawText(left, y, kind, words);
+        return;
+      }
+    }
   }
 
   private void drawText(double x, double y, String kind, String words) {

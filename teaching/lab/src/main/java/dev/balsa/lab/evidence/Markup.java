@@ -1,13 +1,15 @@
 package dev.balsa.lab.evidence;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** Formats text and numbers for HTML and SVG. */
-final class Markup {
+public final class Markup {
   private Markup() {}
 
   /** Escapes arbitrary text. */
-  static String text(String plain) {
+  public static String text(String plain) {
     StringBuilder out = new StringBuilder(plain.length() + 16);
     for (int i = 0; i < plain.length(); i++) {
       char each = plain.charAt(i);
@@ -20,6 +22,17 @@ final class Markup {
       }
     }
     return out.toString();
+  }
+
+  /**
+   * Returns a table row of arbitrary texts.
+   *
+   * @param tag {@code th} or {@code td}
+   */
+  public static String row(String tag, List<String> cells) {
+    return cells.stream()
+        .map(cell -> "<" + tag + ">" + text(cell) + "</" + tag + ">")
+        .collect(Collectors.joining("", "<tr>", "</tr>\n"));
   }
 
   /** Formats a length in pixels. */

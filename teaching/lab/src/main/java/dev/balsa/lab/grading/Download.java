@@ -1,100 +1,88 @@
 package dev.balsa.lab.grading;
 
 import dev.balsa.lab.submission.ArchiveFiles;
-import dev.balsa.lab.submission.Student;
+import dev.balsa.lab.submission.StoredFile;
+import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.apache.commons.io.IOUtils;
+import org.jspecify.annotations.Nullable;
 
-/** Finds the uploads in a directory tree or ZIP file. Follows no symbolic links below the root. */
-final class Download {
+/**
+ * The uploads in a directory tree or ZIP file, which can be read until it is closed. Each file is
+ * part of exactly one upload. Follows no symbolic links below the root.
+ */
+final class Download implements Closeable {
   /** The maximum number of uploads in one ZIP file. */
   static final int UPLOADS_MAX = 10_000;
 
   private static final Pattern OTHER_ARCHIVE =
       Pattern.compile("(?i).*\\.(?:rar|7z|tar|tgz|tar\\.\\w+)");
-  private static final Upload.Source NOT_A_ZIP =
-      new Upload.Unusable("no ZIP archive was uploaded; 'balsa lab submit' creates one");
 
   private final List<Upload> uploads = new ArrayList<>();
+  private final List<ZipFile> bulks = new ArrayList<>();
+
+  /** The regular files on disk, of which a ZIP file may itself be a bulk download. */
+  private final Map<StoredFile, Path> onDisk = new HashMap<>();
 
   /**
-   * Receipts and other files, which identify students who uploaded something other than an archive.
-   */
-  private final List<Upload> otherFiles = new ArrayList<>();
-
-  private Download() {}
-
-  /**
-   * Returns the uploads in path order.
+   * Finds the uploads.
    *
+   * @param reports a directory that is not searched
    * @throws IOException if the root does not exist
    */
-  static List<Upload> uploads(Path root) throws IOException {
-    Download download = new Download();
+  Download(Path root, Path reports) throws IOException {
     Path real = root.toRealPath();
     if (Files.isDirectory(real)) {
-      download.walk(real);
-    } else {
-      download.addZip(real, String.valueOf(real.getFileName()), "", modified(real));
+      add(Listing.of(walk(real, Files.exists(reports) ? reports.toRealPath() : reports)), "");
+    } else if (!addBulk(real, "")) {
+      addArchive(StoredFile.of(String.valueOf(real.getFileName()), real));
     }
-    Set<String> accounts = new HashSet<>();
-    download.uploads.forEach(upload -> accounts.add(upload.uploader().key()));
-    accounts.add("");
-    download.otherFiles.sort(Comparator.comparing(Upload::path).reversed());
-    for (Upload file : download.otherFiles) {
-      if (accounts.add(file.uploader().key())
-          || (file.uploader().key().isEmpty() && OTHER_ARCHIVE.matcher(file.path()).matches())) {
-        download.uploads.add(file);
-      }
-    }
-    return download.uploads.stream().sorted(Comparator.comparing(Upload::path)).toList();
   }
 
-  private static long modified(Path file) throws IOException {
-    return Files.getLastModifiedTime(file, LinkOption.NOFOLLOW_LINKS).toMillis();
+  /** Returns the uploads in path order. */
+  List<Upload> uploads() {
+    return uploads.stream().sorted(Comparator.comparing(Upload::path)).toList();
   }
 
-  private void walk(Path root) throws IOException {
+  @Override
+  public void close() throws IOException {
+    IOUtils.close(bulks.toArray(ZipFile[]::new));
+  }
+
+  private List<StoredFile> walk(Path root, Path reports) throws IOException {
+    List<StoredFile> files = new ArrayList<>();
     Files.walkFileTree(
         root,
         new SimpleFileVisitor<>() {
           @Override
+          public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
+            return directory.equals(reports) && !directory.equals(root)
+                ? FileVisitResult.SKIP_SUBTREE
+                : FileVisitResult.CONTINUE;
+          }
+
+          @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-            String path = path(root, file);
-            long modified = attributes.lastModifiedTime().toMillis();
-            if (ZipListing.isMetadata(path)) {
-              return FileVisitResult.CONTINUE;
+            StoredFile stored = StoredFile.of(path(root, file), file);
+            if (!stored.isMetadata()) {
+              files.add(stored);
             }
-            if (ZipListing.isZip(path) && attributes.isRegularFile()) {
-              addZip(file, path, path + "/", modified);
-            } else if (ZipListing.isZip(path)) {
-              uploads.add(
-                  new Upload(
-                      path, modified, new Upload.Unusable("not a regular file; not opened")));
-            } else if (file.endsWith(Student.FILE)
-                && ArchiveFiles.MARKERS.stream()
-                    .map(file::resolveSibling)
-                    .anyMatch(Files::exists)) {
-              Path directory = file.resolveSibling("");
-              uploads.add(
-                  new Upload(path(root, directory), modified, new Upload.Directory(directory)));
-            } else {
-              otherFiles.add(new Upload(path, modified, NOT_A_ZIP));
+            if (attributes.isRegularFile()) {
+              onDisk.put(stored, file);
             }
             return FileVisitResult.CONTINUE;
           }
@@ -106,6 +94,7 @@ final class Download {
             return FileVisitResult.CONTINUE;
           }
         });
+    return files;
   }
 
   private static String path(Path root, Path file) {
@@ -114,52 +103,108 @@ final class Download {
         : root.relativize(file).toString().replace(File.separatorChar, '/');
   }
 
-  /** Adds a ZIP file as one upload, or, if it is itself a bulk download, the uploads in it. */
-  private void addZip(Path file, String path, String prefix, long modified) {
-    boolean ofOneStudent = !Uploader.in(prefix).equals(Uploader.NONE);
-    if (ofOneStudent || !addBulk(file, prefix)) {
-      uploads.add(new Upload(path, modified, new Upload.Archive(file)));
+  /** Adds each submission directory with the files below it, and every other file by itself. */
+  private void add(Listing listing, String root) {
+    Map<String, List<StoredFile>> directories = new HashMap<>();
+    listing.students().forEach(file -> directories.put(file.directory(), new ArrayList<>()));
+    for (StoredFile file :
+        Stream.concat(listing.archives().stream(), listing.others().stream()).toList()) {
+      List<StoredFile> siblings = enclosing(directories, file.directory());
+      if (siblings == null) {
+        addFile(file);
+      } else {
+        siblings.add(file);
+      }
+    }
+    for (StoredFile student : listing.students()) {
+      String directory = student.directory();
+      List<StoredFile> below = directories.getOrDefault(directory, List.of());
+      // Someone may have unpacked one archive into the directory that holds the others.
+      boolean isShared =
+          below.stream().filter(StoredFile::isZip).count()
+              > (directory.equals(root) ? 1 : UploadCheck.NESTED_ARCHIVES_MAX);
+      List<StoredFile> own = new ArrayList<>(List.of(student));
+      for (StoredFile file : below) {
+        if (!isShared
+            || (file.directory().equals(directory) && ArchiveFiles.belongs(file.name()))) {
+          own.add(file);
+        } else {
+          addFile(file);
+        }
+      }
+      String path = directory.isEmpty() ? "." : directory.substring(0, directory.length() - 1);
+      uploads.add(new Upload(path, student.modifiedMillis(), new Upload.Directory(directory, own)));
     }
   }
 
+  private static @Nullable List<StoredFile> enclosing(
+      Map<String, List<StoredFile>> directories, String directory) {
+    String outer = directory;
+    while (!outer.isEmpty() && !directories.containsKey(outer)) {
+      outer = outer.substring(0, outer.lastIndexOf('/', outer.length() - 2) + 1);
+    }
+    return directories.get(outer);
+  }
+
+  private void addFile(StoredFile file) {
+    Path regular = onDisk.get(file);
+    String prefix = file.path() + "/";
+    if (!file.isZip()) {
+      Upload.Source source =
+          OTHER_ARCHIVE.matcher(file.path()).matches()
+              ? new Upload.Unusable(UploadCheck.NOT_A_ZIP)
+              : new Upload.Document();
+      uploads.add(new Upload(file.path(), file.modifiedMillis(), source));
+    } else if (regular == null || namesAccount(file) || !addBulk(regular, prefix)) {
+      addArchive(file);
+    }
+  }
+
+  private void addArchive(StoredFile file) {
+    uploads.add(new Upload(file.path(), file.modifiedMillis(), new Upload.Archive(file)));
+  }
+
+  private static boolean namesAccount(StoredFile file) {
+    return !Uploader.in(file.path()).equals(Uploader.NONE);
+  }
+
+  /**
+   * Adds the uploads in a ZIP file, unless it is one student's upload.
+   *
+   * @param prefix the file's path and a slash, or "" if it is the whole download
+   */
   private boolean addBulk(Path file, String prefix) {
-    ZipListing listing;
-    try (ZipFile zip = ArchiveFiles.open(file)) {
-      listing = ZipListing.of(zip);
+    ZipFile zip = null;
+    try {
+      zip = ArchiveFiles.open(file);
+      List<StoredFile> files = StoredFile.in(zip, prefix);
+      Listing listing = Listing.of(files);
+      if (listing.students().size() + listing.archives().size() <= UPLOADS_MAX
+          && !isOfOneStudent(files, listing, /* isWhole= */ onDisk.size() <= 1)) {
+        bulks.add(zip);
+        add(listing, prefix);
+        return true;
+      }
     } catch (IOException | RuntimeException | OutOfMemoryError unreadable) {
       // Checking it as one upload reports the error in a row of the table.
-      return false;
     }
-    int count = listing.students().size() + listing.archives().size();
-    boolean namesAccounts =
-        Stream.of(listing.students(), listing.archives(), listing.others())
-            .flatMap(List::stream)
-            .anyMatch(entry -> !Uploader.in(ArchiveFiles.path(entry)).equals(Uploader.NONE));
-    // A student who zips the working directory includes the archive that is in it.
-    boolean single =
-        listing.students().size() == 1
-            ? listing.archives().stream()
-                    .allMatch(entry ->
-                        ZipListing.directory(entry)
-                            .equals(ZipListing.directory(listing.students().getFirst())))
-                && count <= 2
-            : count <= 1;
-    if ((single && !namesAccounts) || count > UPLOADS_MAX) {
-      return false;
-    }
-    for (ZipEntry entry : listing.students()) {
-      String directory = ZipListing.directory(entry);
-      String path = (prefix + directory).replaceFirst("/$", "");
-      uploads.add(new Upload(path, entry.getTime(), new Upload.NestedDirectory(file, directory)));
-    }
-    for (ZipEntry entry : listing.archives()) {
-      uploads.add(nested(prefix, entry, new Upload.NestedArchive(file, entry.getName())));
-    }
-    listing.others().forEach(entry -> otherFiles.add(nested(prefix, entry, NOT_A_ZIP)));
-    return true;
+    IOUtils.closeQuietly(zip);
+    return false;
   }
 
-  private static Upload nested(String prefix, ZipEntry entry, Upload.Source source) {
-    return new Upload(prefix + ArchiveFiles.path(entry), entry.getTime(), source);
+  private static boolean isOfOneStudent(List<StoredFile> files, Listing listing, boolean isWhole) {
+    int archives = listing.archives().size();
+    if (listing.students().size() == 1) {
+      // A student who zips the working directory includes the archive that is in it.
+      String directory = listing.students().getFirst().directory();
+      return !namesAccount(listing.students().getFirst())
+          && archives <= (isWhole ? 1 : UploadCheck.NESTED_ARCHIVES_MAX)
+          && (isWhole ? files : listing.archives())
+              .stream().allMatch(each -> each.path().startsWith(directory))
+          && listing.archives().stream().noneMatch(Download::namesAccount);
+    }
+    return listing.students().isEmpty()
+        && files.stream().noneMatch(Download::namesAccount)
+        && archives <= (isWhole && files.size() > 1 ? 0 : 1);
   }
 }

@@ -2,6 +2,7 @@ package dev.balsa.lab.grading;
 
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.lab.code.Stage;
+import dev.balsa.lab.evidence.EvidencePage;
 import dev.balsa.lab.submission.Challenges;
 import dev.balsa.lab.submission.Course;
 import dev.balsa.lab.submission.Inspection;
@@ -17,11 +18,15 @@ import java.util.stream.Collectors;
 public final class GradeTable {
   private final Course course;
   private final List<Row> rows;
+  private final boolean hasCode;
+  private final boolean hasPoints;
 
   /** Creates a table whose headings use the course's terms. */
   public GradeTable(Course course, List<Row> rows) {
     this.course = course;
     this.rows = rows;
+    this.hasCode = rows.stream().anyMatch(row -> row.result().code() != null);
+    this.hasPoints = rows.stream().anyMatch(row -> row.points() != null);
   }
 
   private List<String> headings() {
@@ -31,22 +36,62 @@ public final class GradeTable {
     }
     headings.addAll(Inspection.PARTS);
     headings.addAll(List.of("quiz", "challenges"));
-    if (hasCode()) {
+    if (hasCode) {
       headings.add("code");
     }
     return headings;
   }
 
-  private boolean hasCode() {
-    return rows.stream().anyMatch(row -> row.result().code() != null);
+  /** Returns the headings of the table that people read. */
+  List<String> shownHeadings() {
+    List<String> headings = headings();
+    if (hasPoints) {
+      headings.add("points");
+    }
+    return headings;
+  }
+
+  /** Returns the cells under the {@link #shownHeadings}. */
+  List<String> shownCells(Row row) {
+    Result result = row.result();
+    Challenges challenges = result.challenges();
+    List<String> cells = cells(row);
+    cells.add(Objects.toString(result.quiz(), ""));
+    cells.add(challenges == null ? "" : challenges.solved().size() + "/" + Challenges.COUNT);
+    if (hasCode) {
+      cells.add(Objects.toString(result.code(), ""));
+    }
+    if (hasPoints) {
+      cells.add(Objects.toString(row.points(), ""));
+    }
+    cells.replaceAll(cell -> cell.isEmpty() ? "-" : cell);
+    return cells;
+  }
+
+  /**
+   * Adds everything in a row to the student's report, and removes the run if it is a copy.
+   *
+   * @param report a page from {@link EvidencePage#html}
+   */
+  public static String report(String report, Row row, Course course) {
+    GradeTable table = new GradeTable(course, List.of(row));
+    Result result = row.result();
+    List<String> notes = new ArrayList<>(result.notes());
+    if (!row.upload().isEmpty()) {
+      notes.addFirst("graded: " + row.upload());
+    }
+    return EvidencePage.withResult(
+        result.isCopy() ? EvidencePage.withoutRun(report) : report,
+        result.fault(),
+        List.of(table.shownHeadings(), table.shownCells(row)),
+        notes);
   }
 
   /** Returns the cells up to the quiz. */
   private List<String> cells(Row row) {
     Result result = row.result();
     Student student = result.student();
-    String name = student.name().isEmpty() ? row.account() : student.name();
-    List<String> cells = new ArrayList<>(List.of(student.srn(), name, mark(result.passed())));
+    List<String> cells = new ArrayList<>(List.of(student.srn(), row.name(), mark(result.passed())));
     if (course.hasSections()) {
       cells.addFirst(student.section());
     }
@@ -62,20 +107,11 @@ public final class GradeTable {
 
   /** Returns aligned columns, then the reasons and notes, then a summary. */
   public List<String> text() {
-    List<List<String>> table = new ArrayList<>(List.of(headings()));
+    List<List<String>> table = new ArrayList<>(List.of(shownHeadings()));
     List<String> details = new ArrayList<>();
     for (Row row : rows) {
       Result result = row.result();
-      Quiz quiz = result.quiz();
-      Challenges challenges = result.challenges();
-      List<String> cells = cells(row);
-      cells.add(quiz == null ? "" : quiz.toString());
-      cells.add(challenges == null ? "" : challenges.solved().size() + "/" + Challenges.COUNT);
-      if (hasCode()) {
-        cells.add(Objects.toString(result.code(), ""));
-      }
-      cells.replaceAll(cell -> cell.isEmpty() ? "-" : cell);
-      table.add(cells);
+      table.add(shownCells(row));
       if (!result.passed() || !result.notes().isEmpty()) {
         details.add("");
         details.add((result.student().srn() + "  " + row.upload()).strip());
@@ -87,11 +123,15 @@ public final class GradeTable {
     }
     List<String> lines = aligned(table);
     lines.addAll(details);
+    lines.add("");
+    lines.add(summary());
+    return lines;
+  }
+
+  String summary() {
     long passed = rows.stream().filter(row -> row.result().passed()).count();
     String students = rows.size() + (rows.size() == 1 ? " student: " : " students: ");
-    lines.add("");
-    lines.add(students + passed + " passed, " + (rows.size() - passed) + " failed");
-    return lines;
+    return students + passed + " passed, " + (rows.size() - passed) + " failed";
   }
 
   private static List<String> aligned(List<List<String>> table) {
@@ -126,6 +166,9 @@ public final class GradeTable {
   public List<String> csv() {
     List<String> headings = headings();
     headings.addAll(List.of("reason", "notes", "account", "upload", "report"));
+    if (hasPoints) {
+      headings.add("points");
+    }
     List<String> lines = new ArrayList<>(List.of(String.join(",", headings)));
     for (Row row : rows) {
       Result result = row.result();
@@ -135,7 +178,7 @@ public final class GradeTable {
       cells.add(quiz == null ? "" : Integer.toString(quiz.right()));
       cells.add(challenges == null ? "" : Integer.toString(challenges.solved().size()));
       CodeResult code = result.code();
-      if (hasCode()) {
+      if (hasCode) {
         cells.add(
             code != null && code.wasRun()
                 ? Integer.toString(code.passed())
@@ -144,27 +187,32 @@ public final class GradeTable {
       cells.add(result.fault());
       cells.add(String.join("; ", result.notes()));
       cells.addAll(List.of(row.account(), row.upload(), row.report()));
+      if (hasPoints) {
+        cells.add(Objects.toString(row.points(), ""));
+      }
       lines.add(cells.stream().map(GradeTable::csvCell).collect(Collectors.joining(",")));
     }
     return lines;
   }
 
   private static String csvCell(String text) {
-    // A spreadsheet would evaluate untrusted text that starts like a formula.
-    String plain = text.matches("[=+\\-@].+") ? "'" + text : text;
+    String plain = CsvTable.withoutFormulas(text);
     return plain.matches("[\\w./-]*") ? plain : "\"" + plain.replace("\"", "\"\"") + "\"";
   }
 
   /** Returns a JSON array with one object per student. */
   public String json() {
-    return rows.stream()
-        .map(row ->
-            json(row.result())
-                .text("account", row.account())
-                .text("upload", row.upload())
-                .text("report", row.report())
-                .end())
-        .collect(Collectors.joining(",\n ", "[", "]"));
+    return rows.stream().map(this::json).collect(Collectors.joining(",\n ", "[", "]"));
+  }
+
+  private String json(Row row) {
+    JsonWriter json =
+        json(row.result())
+            .text("account", row.account())
+            .text("upload", row.upload())
+            .text("report", row.report());
+    String points = row.points();
+    return (points == null ? json : json.json("points", points.isEmpty() ? "null" : points)).end();
   }
 
   /** Returns a JSON object with the fields of one grade, to which the caller may add. */

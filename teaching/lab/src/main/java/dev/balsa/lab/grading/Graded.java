@@ -1,5 +1,6 @@
 package dev.balsa.lab.grading;
 
+import dev.balsa.lab.submission.Printable;
 import dev.balsa.lab.submission.Student;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,9 +27,28 @@ record Graded(
     return new Graded(upload, Result.failed(fault), List.of(), 0, null);
   }
 
-  /** Returns whether the upload itself names its student. */
+  /** Returns whether the student is known. */
   boolean isReadable() {
     return !result.student().equals(Student.NONE);
+  }
+
+  /** Returns whether this is no submission, and neither its student nor its account is known. */
+  boolean isStray() {
+    return (upload.source() instanceof Upload.Document
+            || result.fault().equals(UploadCheck.NOT_SUBMITTED))
+        && !isReadable()
+        && upload.uploader().equals(Uploader.NONE);
+  }
+
+  /** Returns the path and the student, safe to print on a terminal. */
+  String description() {
+    Student student = result.student();
+    String who = isReadable() ? " (" + (student.srn() + " " + student.name()).strip() + ")" : "";
+    return Printable.of(upload.path() + who, Result.TEXT_LENGTH_MAX);
+  }
+
+  Graded with(Result changed) {
+    return new Graded(upload, changed, startIds, packedMillis, files);
   }
 
   /** Compares two uploads of one student by the best evidence that both have. */

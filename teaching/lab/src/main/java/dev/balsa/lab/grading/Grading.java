@@ -2,19 +2,17 @@ package dev.balsa.lab.grading;
 
 import dev.balsa.faults.FileTrees;
 import dev.balsa.lab.code.Checker;
-import dev.balsa.lab.evidence.EvidencePage;
 import dev.balsa.lab.submission.ArchiveFiles;
 import dev.balsa.lab.submission.ChallengeReplay;
 import dev.balsa.lab.submission.Course;
+import dev.balsa.lab.submission.StoredFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -22,6 +20,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,34 +39,93 @@ public record Grading(
   /** The default time limit for one upload. */
   public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
+  private static final Comparator<Graded> ORDER =
+      Comparator.comparing((Graded each) -> each.result().student().srn().isEmpty())
+          .thenComparing(each -> each.result().student().section())
+          .thenComparing(each -> each.result().student().srn())
+          .thenComparing(each -> each.upload().path());
+
   private static final String OUT_OF_MEMORY = "checking this upload needs too much memory";
+
+  /**
+   * The outcome of grading a class.
+   *
+   * @param rows one per student, by section and number; empty if there are no uploads, or if the
+   *     challenges cannot be replayed
+   * @param unmatched the files that count for nobody, safe to print on a terminal
+   */
+  public record Grades(List<Row> rows, List<String> unmatched) {}
 
   /**
    * Grades all uploads in a download, one per processor at a time.
    *
    * @param download a directory or a ZIP file
-   * @param reports the directory for the regenerated reports and each student's code and answers;
-   *     created if there is a report
-   * @return one row per student; empty if there are no uploads
+   * @param classList the students, or null if they are not known
+   * @param reports the directory for the class page, the gradebook and each student's report, code
+   *     and answers; created if a student is found
    * @throws IOException if the download does not exist or a report cannot be written
+   * @throws IllegalArgumentException if the class list is ambiguous; nothing was written
    */
-  public List<Row> grade(Path download, Path reports, ProgressBar progress)
+  public Grades grade(
+      Path download, @Nullable CsvTable classList, Path reports, ProgressBar progress)
       throws IOException, InterruptedException {
-    List<Upload> uploads = Download.uploads(download);
     Path scratch = Files.createTempDirectory("balsa-grade");
-    try {
+    try (Download found = new Download(download, reports)) {
       UploadCheck check = new UploadCheck(course, replay, checker, scratch);
-      return rows(Roster.newest(gradeAll(uploads, check, progress), course), reports);
+      List<Graded> newest =
+          Roster.newest(gradeAll(found.uploads(), check, progress), course).stream()
+              .map(this::withQuizRule)
+              .toList();
+      if (replay instanceof ChallengeJar jar && jar.failure().isPresent()) {
+        return new Grades(List.of(), List.of()); // Everyone's points would lack the challenges.
+      }
+      boolean hasStudents = newest.stream().anyMatch(Graded::isReadable);
+      Gradebook gradebook =
+          classList != null && hasStudents ? new Gradebook(classList, newest, course) : null;
+      List<Graded> unmatched =
+          gradebook == null
+              ? newest.stream().filter(Graded::isStray).toList()
+              : gradebook.unmatched();
+      List<Graded> students =
+          Stream.concat(
+                  (gradebook == null ? newest : gradebook.matched()).stream(), unmatched.stream())
+              .filter(each -> !each.isStray())
+              .sorted(ORDER)
+              .toList();
+      boolean showsPoints =
+          (classList != null || course.hasPoints())
+              && (checker != null || !Points.needCode(course));
+      ReportDirectory directory = new ReportDirectory(reports, course);
+      List<Row> rows = new ArrayList<>();
+      for (Graded each : students) {
+        rows.add(directory.add(each, showsPoints ? Gradebook.points(each.result(), course) : null));
+      }
+      List<String> listed = unmatched.stream().map(Graded::description).toList();
+      if (hasStudents) {
+        directory.finish(listed, gradebook);
+      }
+      return new Grades(rows, listed);
     } finally {
       FileTrees.delete(scratch);
     }
   }
 
-  /** Grades one student's archive or directory, exactly as {@link #grade} would. */
+  private Graded withQuizRule(Graded graded) {
+    Result result = graded.result();
+    return needsQuiz && result.passed() && result.quiz() == null
+        ? graded.with(result.withFault(ArchiveFiles.QUIZ + " is missing or invalid"))
+        : graded;
+  }
+
+  /** Grades one student's archive or directory with the checks of {@link #grade}. */
   public Result check(Path submission) throws IOException, InterruptedException {
     Path real = submission.toRealPath();
     Upload.Source source =
-        Files.isDirectory(real) ? new Upload.Directory(real) : new Upload.Archive(real);
+        Files.isDirectory(real)
+            // An archive from an earlier run must not hide what the directory now lacks.
+            ? new Upload.Directory(
+                "", StoredFile.in(real).stream().filter(file -> !file.isZip()).toList())
+            : new Upload.Archive(StoredFile.of(real.toString(), real));
     Path scratch = Files.createTempDirectory("balsa-check");
     try {
       UploadCheck check = new UploadCheck(course, replay, checker, scratch);
@@ -138,55 +196,5 @@ public record Grading(
         failed.getCause() instanceof OutOfMemoryError
             ? OUT_OF_MEMORY
             : "checking this upload failed: " + failed.getCause());
-  }
-
-  private List<Row> rows(List<Graded> newest, Path reports) throws IOException {
-    Map<String, Integer> uses = new HashMap<>();
-    List<Row> rows = new ArrayList<>();
-    for (Graded graded : newest) {
-      Result result = graded.result();
-      if (needsQuiz && result.passed() && result.quiz() == null) {
-        result = result.withFault(ArchiveFiles.QUIZ + " is missing or invalid");
-      }
-      // A student number has no @, so the names cannot collide, even if case is ignored.
-      String number = result.student().srnInFileNames();
-      int use = uses.merge(number.toUpperCase(Locale.ROOT), 1, Integer::sum);
-      String prefix = ArchiveFiles.unreserved(number + (use == 1 ? "" : "@" + use) + ".");
-      Path files = graded.files();
-      if (files != null && result.fault().startsWith(Roster.SAME_RUN)) {
-        Path page = files.resolve(ArchiveFiles.REPORT);
-        Files.writeString(page, EvidencePage.withoutRun(Files.readString(page), result.fault()));
-      }
-      for (String name : List.of(ArchiveFiles.REPORT, ArchiveFiles.CODE, ArchiveFiles.ANSWERS)) {
-        Path target = reports.resolve(prefix + name);
-        Path copy = files != null && Files.exists(files.resolve(name)) ? files.resolve(name) : null;
-        if (Files.exists(target) && (copy == null || Files.mismatch(copy, target) >= 0)) {
-          result = result.withNote(setAside(reports, prefix + name));
-        }
-        if (copy != null) {
-          Files.createDirectories(reports);
-          Files.write(target, Files.readAllBytes(copy));
-        }
-      }
-      Path report = reports.resolve(prefix + ArchiveFiles.REPORT);
-      Upload upload = graded.upload();
-      rows.add(
-          new Row(
-              result,
-              upload.uploader().name(),
-              upload.path(),
-              files == null ? "" : report.toString()));
-    }
-    return rows;
-  }
-
-  /** Keeps a file that may be from another assignment or have comments, and returns a note. */
-  private static String setAside(Path reports, String name) throws IOException {
-    Path earlier = reports.resolve("earlier-1");
-    for (int number = 2; Files.exists(earlier.resolve(name)); number++) {
-      earlier = reports.resolve("earlier-" + number);
-    }
-    Files.move(reports.resolve(name), Files.createDirectories(earlier).resolve(name));
-    return "the previous " + name + " is now in " + earlier.getFileName();
   }
 }

@@ -34,6 +34,8 @@ public record Result(
   /** The maximum length of a fault, note or path, in characters. */
   static final int TEXT_LENGTH_MAX = 500;
 
+  private static final int SKIPPED_FILES_MAX = 20;
+
   public Result {
     fault = Printable.of(fault, TEXT_LENGTH_MAX);
     notes = notes.stream().map(note -> Printable.of(note, TEXT_LENGTH_MAX)).toList();
@@ -68,6 +70,11 @@ public record Result(
     return fault.isEmpty();
   }
 
+  /** Returns whether another student submitted the same run. */
+  boolean isCopy() {
+    return fault.startsWith(Roster.SAME_RUN);
+  }
+
   Result withFault(String reason) {
     String both = passed() ? reason : reason + "; " + fault;
     return new Result(student, steps, both, quiz, challenges, code, notes);
@@ -76,6 +83,16 @@ public record Result(
   Result withNote(String note) {
     List<String> all = Stream.concat(notes.stream(), Stream.of(note)).toList();
     return new Result(student, steps, fault, quiz, challenges, code, all);
+  }
+
+  /** Names the student's files that were not graded. */
+  Result withSkipped(List<String> paths) {
+    Result result = this;
+    for (String path : paths.subList(0, Math.min(paths.size(), SKIPPED_FILES_MAX))) {
+      result = result.withNote("not graded: " + path);
+    }
+    int more = paths.size() - SKIPPED_FILES_MAX;
+    return more > 0 ? result.withNote("not graded: " + more + " more files") : result;
   }
 
   /** Adds the results of the stages that were checked; the last one may have failed. */

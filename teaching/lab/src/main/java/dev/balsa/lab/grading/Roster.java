@@ -3,131 +3,188 @@ package dev.balsa.lab.grading;
 import dev.balsa.lab.submission.Course;
 import dev.balsa.lab.submission.Student;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/** Assigns graded uploads to students and selects each student's newest one. */
+/**
+ * Assigns graded uploads to students and selects each student's newest one. The student number in
+ * an archive is only a claim, so two uploads are one student's only if they also have the same
+ * account or, if one has no account, the same name, or the same run and a similar name.
+ */
 final class Roster {
   /** Begins the fault of a run that another student also submitted. */
   static final String SAME_RUN = "the same run was submitted by ";
 
-  /*
-   * The student number in an archive is only a claim. Uploads are therefore grouped by number and
-   * account together, so that no upload can replace one from another account.
-   */
-  private record Owner(String number, String account) {}
+  private static final Pattern RECEIPT = Pattern.compile(".*_attempt_[\\d-]+\\.txt");
+  private static final int NAMESAKES_SHOWN_MAX = 10;
+
+  /** One student's uploads. The first determines who the student is. */
+  private static final class Owner {
+    final Student student;
+    final List<String> name;
+    final Uploader account;
+    final List<Graded> uploads = new ArrayList<>();
+
+    Owner(Student student, Uploader account) {
+      this.student = student;
+      this.name = Names.words(student.name());
+      this.account = account;
+    }
+
+    String label() {
+      return account.equals(Uploader.NONE) ? student.name() : account.name();
+    }
+  }
 
   private final Course course;
-  private final Map<String, Set<String>> numbersByAccount = new HashMap<>();
-  private final Map<String, Set<String>> accountsByNumber = new HashMap<>();
-  private final Map<Long, Set<String>> numbersByStartId = new HashMap<>();
+  private final List<Owner> owners = new ArrayList<>();
+  private final Map<String, List<Owner>> byNumber = new HashMap<>();
+  private final Map<String, List<Owner>> byAccount = new HashMap<>();
+  private final Map<Long, Set<Owner>> byStartId = new HashMap<>();
 
   private Roster(Course course) {
     this.course = course;
   }
 
-  /** Returns each student's newest upload with its notes, sorted by section and student number. */
+  /** Returns each student's newest upload, whose notes name the student's other files. */
   static List<Graded> newest(List<Graded> uploads, Course course) {
     Roster roster = new Roster(course);
-    uploads.forEach(roster::index);
-    Map<Owner, List<Graded>> byOwner = new LinkedHashMap<>();
-    for (Graded each : uploads) {
-      byOwner.computeIfAbsent(roster.owner(each), _ -> new ArrayList<>()).add(each);
-    }
-    return byOwner.values().stream()
-        .map(roster::select)
+    // The uploads that say most about their student come first, so that the others can join them.
+    uploads.stream()
         .sorted(
-            Comparator.comparing((Graded each) -> each.result().student().srn().isEmpty())
-                .thenComparing(each -> each.result().student().section())
-                .thenComparing(each -> each.result().student().srn()))
-        .toList();
+            Comparator.comparing((Graded each) -> !each.isReadable())
+                .thenComparing(each -> each.upload().uploader().equals(Uploader.NONE))
+                .thenComparing(each -> roster.student(each).equals(Student.NONE)))
+        .forEachOrdered(roster::add);
+    return roster.owners.stream().map(roster::select).toList();
   }
 
   private static String number(Student student) {
     return student.srn().toUpperCase(Locale.ROOT);
   }
 
-  private void index(Graded graded) {
-    String number = number(graded.result().student());
-    String account = graded.upload().uploader().name();
-    if (!number.isEmpty() && !account.isEmpty()) {
-      numbersByAccount
-          .computeIfAbsent(graded.upload().uploader().key(), _ -> new TreeSet<>())
-          .add(number);
-      accountsByNumber.computeIfAbsent(number, _ -> new TreeSet<>()).add(account);
-    }
-    for (long startId : graded.startIds()) {
-      numbersByStartId.computeIfAbsent(startId, _ -> new TreeSet<>()).add(number);
-    }
-  }
-
   private Student student(Graded graded) {
-    return graded.isReadable()
-        ? graded.result().student()
-        : course.studentIn(graded.upload().fileName());
-  }
-
-  private Owner owner(Graded graded) {
-    String number = number(student(graded));
-    String account = graded.upload().uploader().name();
-    String key = graded.upload().uploader().key();
-    if (number.isEmpty()) {
-      number = only(numbersByAccount.getOrDefault(key, Set.of()));
-    } else if (account.isEmpty()) {
-      account = only(accountsByNumber.getOrDefault(number, Set.of()));
+    if (graded.isReadable()) {
+      return graded.result().student();
     }
-    return number.isEmpty()
-        ? new Owner("", key.isEmpty() ? graded.upload().path() : key)
-        : new Owner(number, account);
+    // If archives are named after the number alone, "index.html" must not become a student.
+    Student named = course.studentIn(graded.upload().fileName());
+    return named.name().isEmpty() && !named.srn().matches(".*\\d.*") ? Student.NONE : named;
   }
 
-  private static String only(Set<String> values) {
-    return values.size() == 1 ? values.iterator().next() : "";
+  private void add(Graded graded) {
+    Student student = student(graded);
+    Uploader account = graded.upload().uploader();
+    Owner owner = find(graded, student).orElseGet(() -> new Owner(student, account));
+    if (owner.uploads.isEmpty()) {
+      owners.add(owner);
+      if (!student.equals(Student.NONE)) {
+        byNumber.computeIfAbsent(number(student), _ -> new ArrayList<>()).add(owner);
+      }
+      byAccount.computeIfAbsent(account.key(), _ -> new ArrayList<>()).add(owner);
+    }
+    owner.uploads.add(graded);
+    graded
+        .startIds()
+        .forEach(id -> byStartId.computeIfAbsent(id, _ -> new LinkedHashSet<>()).add(owner));
   }
 
-  private Graded select(List<Graded> uploads) {
-    Graded newest = uploads.stream().reduce((a, b) -> b.isNewerThan(a) ? b : a).orElseThrow();
+  private Optional<Owner> find(Graded graded, Student student) {
+    String number = number(student);
+    String account = graded.upload().uploader().key();
+    if (!account.isEmpty()) {
+      List<Owner> own = byAccount.getOrDefault(account, List.of());
+      return own.stream()
+          .filter(owner -> number(owner.student).equals(number))
+          .findFirst()
+          .or(() -> own.stream().filter(_ -> !graded.isReadable()).findFirst());
+    }
+    List<String> name = Names.words(student.name());
+    return graded.startIds().stream()
+        .flatMap(id -> byStartId.getOrDefault(id, Set.of()).stream())
+        .filter(owner -> number(owner.student).equals(number) && mayBeRenamed(owner, student))
+        .findFirst()
+        .or(() ->
+            byNumber.getOrDefault(number, List.of()).stream()
+                .filter(owner -> Names.agree(owner.name, name))
+                .findFirst()
+                .filter(
+                    _ -> !Student.isPlaceholder(number) || !Student.isPlaceholder(student.name())));
+  }
+
+  /** Returns whether a student may have corrected the name, rather than copied another's run. */
+  private static boolean mayBeRenamed(Owner owner, Student student) {
+    List<String> name = Names.words(student.name());
+    return Names.agree(owner.name, name)
+        || !Collections.disjoint(owner.name, name)
+        || Student.isPlaceholder(owner.student.name())
+        || Student.isPlaceholder(student.name());
+  }
+
+  /** Returns whether an upload is the student's archive, even if damaged, and not an attachment. */
+  private boolean isAttempt(Graded graded, Owner owner) {
+    return graded.isReadable()
+        || (graded.upload().source() instanceof Upload.Archive
+            && !graded.result().fault().equals(UploadCheck.NOT_SUBMITTED)
+            && number(student(graded)).equals(number(owner.student)));
+  }
+
+  private Graded select(Owner owner) {
+    List<Graded> attempts = owner.uploads.stream().filter(each -> isAttempt(each, owner)).toList();
+    Graded newest =
+        (attempts.isEmpty() ? owner.uploads : attempts)
+            .stream().reduce((a, b) -> b.isNewerThan(a) ? b : a).orElseThrow();
     Result result = newest.result();
-    Graded graded = uploads.stream().filter(Graded::isReadable).findFirst().orElse(newest);
     String fileName = newest.upload().fileName();
     if (!newest.isReadable()) {
-      result = result.withStudent(student(graded));
-      if (!graded.isReadable() && !result.student().equals(Student.NONE)) {
+      result = result.withStudent(owner.student);
+      if (!owner.uploads.getFirst().isReadable() && !owner.student.equals(Student.NONE)) {
         result = result.withNote("student identified by the file name");
       }
-    } else if (ZipListing.isZip(fileName)
+    } else if (newest.upload().source() instanceof Upload.Archive
         && !fileName.contains(result.student().srnInFileNames())) {
       result = result.withNote("the file name " + fileName + " lacks the student's number");
     }
-    if (uploads.size() > 1) {
-      result = result.withNote("newest of " + uploads.size() + " uploads");
+    if (attempts.size() > 1) {
+      result = result.withNote("newest of " + attempts.size() + " uploads");
     }
-    Graded passing = uploads.stream().filter(each -> each.result().passed()).findAny().orElse(null);
+    Graded passing =
+        attempts.stream().filter(each -> each.result().passed()).findAny().orElse(null);
     if (!result.passed() && passing != null) {
       result = result.withNote("an earlier upload passes: " + passing.upload().path());
     }
-    result = withConflicts(newest, result);
-    return new Graded(
-        newest.upload(), result, newest.startIds(), newest.packedMillis(), newest.files());
+    List<String> skipped =
+        owner.uploads.stream()
+            .map(each -> each.upload().path())
+            .filter(
+                path -> !path.equals(newest.upload().path()) && !RECEIPT.matcher(path).matches())
+            .toList();
+    return newest.with(withConflicts(owner, newest, result.withSkipped(skipped)));
   }
 
-  private Result withConflicts(Graded graded, Result result) {
-    String number = number(result.student());
-    Set<String> accounts = accountsByNumber.getOrDefault(number, Set.of());
+  private Result withConflicts(Owner owner, Graded graded, Result result) {
+    List<Owner> namesakes = byNumber.getOrDefault(number(owner.student), List.of());
+    String names =
+        namesakes.stream()
+            .limit(NAMESAKES_SHOWN_MAX)
+            .map(Owner::label)
+            .collect(Collectors.joining(" and "));
     Result noted =
-        accounts.size() > 1
-            ? result.withNote("this number was submitted by " + String.join(" and ", accounts))
-            : result;
+        namesakes.size() > 1 ? result.withNote("this number was submitted by " + names) : result;
     return graded.startIds().stream()
-        .flatMap(startId -> numbersByStartId.getOrDefault(startId, Set.of()).stream())
-        .filter(other -> !other.equals(number))
+        .flatMap(startId -> byStartId.getOrDefault(startId, Set.of()).stream())
+        .filter(other -> !other.equals(owner))
         .findFirst()
+        .map(other -> namesakes.contains(other) ? other.label() : number(other.student))
         .map(other -> noted.withFault(SAME_RUN + other))
         .orElse(noted);
   }

@@ -1,6 +1,7 @@
 package dev.balsa.lab.grading;
 
-import java.nio.file.Path;
+import dev.balsa.lab.submission.StoredFile;
+import java.util.List;
 
 /**
  * An unchecked student upload within a download.
@@ -13,19 +14,16 @@ record Upload(String path, long modifiedMillis, Source source) {
   sealed interface Source {}
 
   /** A ZIP file. */
-  record Archive(Path file) implements Source {}
+  record Archive(StoredFile file) implements Source {}
 
-  /** An unpacked archive. */
-  record Directory(Path directory) implements Source {}
-
-  /** A ZIP file inside the download's ZIP file. */
-  record NestedArchive(Path download, String entry) implements Source {}
-
-  /** An unpacked archive inside the download's ZIP file; the path is "" or ends with a slash. */
-  record NestedDirectory(Path download, String directory) implements Source {}
+  /** An unpacked archive or a working directory; the path is "" or ends with a slash. */
+  record Directory(String path, List<StoredFile> files) implements Source {}
 
   /** An upload that cannot be graded. */
   record Unusable(String reason) implements Source {}
+
+  /** A file that is no archive, such as a PDF or a platform's receipt. */
+  record Document() implements Source {}
 
   String fileName() {
     return path.substring(path.lastIndexOf('/') + 1);

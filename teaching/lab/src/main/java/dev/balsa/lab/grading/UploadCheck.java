@@ -8,18 +8,18 @@ import dev.balsa.lab.submission.ArchiveFiles;
 import dev.balsa.lab.submission.ChallengeReplay;
 import dev.balsa.lab.submission.Course;
 import dev.balsa.lab.submission.Inspection;
+import dev.balsa.lab.submission.StoredFile;
 import dev.balsa.lab.submission.Student;
+import dev.balsa.server.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.zip.ZipEntry;
+import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +36,10 @@ record UploadCheck(Course course, ChallengeReplay replay, @Nullable Checker chec
   /** The maximum number of sibling archives in an upload; more indicate a bulk download. */
   static final int NESTED_ARCHIVES_MAX = 5;
 
+  static final String NOT_A_ZIP = "no ZIP archive was uploaded; 'balsa lab submit' creates one";
+
+  static final String NOT_SUBMITTED =
+      "the archive has no " + Student.FILE + "; it was not created by 'balsa lab submit'";
   private static final String MACHINE_UNVERIFIED = "As reported by the student; not verified.";
 
   /** Signals an upload that is not graded; the message is the reason. */
@@ -47,24 +51,22 @@ record UploadCheck(Course course, ChallengeReplay replay, @Nullable Checker chec
     }
   }
 
+  /**
+   * What an upload contains.
+   *
+   * @param packedMillis when the student created the archive, or 0 if unknown
+   * @param skipped the paths of the files in it that were not graded
+   */
+  private record Contents(Inspection inspection, long packedMillis, List<String> skipped) {}
+
   Graded grade(Upload upload) {
     try {
       return switch (upload.source()) {
         case Upload.Unusable(String reason) -> Graded.failed(upload, reason);
-        case Upload.Directory(Path directory) ->
-            graded(upload, Inspection.ofDirectory(directory, course), 0);
-        case Upload.Archive(Path file) ->
-            archive(upload, Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS), 0);
-        case Upload.NestedArchive(Path download, String entry) -> {
-          try (ZipFile zip = ArchiveFiles.open(download)) {
-            yield archive(upload, zip.getInputStream(zip.getEntry(entry)), 0);
-          }
-        }
-        case Upload.NestedDirectory(Path download, String directory) -> {
-          try (ZipFile zip = ArchiveFiles.open(download)) {
-            yield graded(upload, Inspection.ofArchive(zip, directory, course), 0);
-          }
-        }
+        case Upload.Document() -> Graded.failed(upload, NOT_A_ZIP);
+        case Upload.Directory(String path, List<StoredFile> files) ->
+            graded(upload, directory(files, path, 0, 0));
+        case Upload.Archive(StoredFile file) -> graded(upload, archive(file, 0));
       };
     } catch (RejectedException rejected) {
       return Graded.failed(upload, String.valueOf(rejected.getMessage()));
@@ -74,13 +76,19 @@ record UploadCheck(Course course, ChallengeReplay replay, @Nullable Checker chec
   }
 
   /** Works on a copy, because ZipFile opens neither streams nor files with undecodable names. */
-  private Graded archive(Upload upload, InputStream content, int depth)
-      throws IOException, RejectedException {
+  private Contents archive(StoredFile file, int depth) throws IOException, RejectedException {
+    if (depth > NESTING_MAX) {
+      throw new RejectedException("archives are nested more than " + NESTING_MAX + " deep");
+    }
     Path copy = Files.createTempFile(scratch, "upload", ".zip");
-    try (content) {
+    try (InputStream content = file.content().get()) {
       copy(content, copy);
       try (ZipFile zip = ArchiveFiles.open(copy)) {
-        return contents(upload, zip, depth);
+        if (zip.size() > ArchiveFiles.FILES_MAX) {
+          throw new RejectedException(
+              "the archive has more than " + ArchiveFiles.FILES_MAX + " files");
+        }
+        return contents(StoredFile.in(zip, ""), depth);
       }
     } finally {
       Files.deleteIfExists(copy);
@@ -102,57 +110,74 @@ record UploadCheck(Course course, ChallengeReplay replay, @Nullable Checker chec
     }
   }
 
-  private Graded contents(Upload upload, ZipFile zip, int depth)
+  private Contents contents(List<StoredFile> files, int depth)
       throws IOException, RejectedException {
-    if (zip.size() > ArchiveFiles.FILES_MAX) {
-      throw new RejectedException("the archive has more than " + ArchiveFiles.FILES_MAX + " files");
-    }
-    ZipListing listing = ZipListing.of(zip);
-    List<ZipEntry> archives = listing.archives();
-    if (archives.size() > NESTED_ARCHIVES_MAX) {
+    Listing listing = Listing.of(files);
+    if (listing.archives().size() > NESTED_ARCHIVES_MAX) {
       throw new RejectedException(
           "the archive contains "
-              + archives.size()
+              + listing.archives().size()
               + " archives; if it is a bulk download, pass it directly to 'balsa lab grade'");
     }
-    if (listing.students().isEmpty() && !archives.isEmpty()) {
-      if (depth == NESTING_MAX) {
-        throw new RejectedException("archives are nested more than " + NESTING_MAX + " deep");
-      }
-      ZipEntry newest =
-          archives.stream().max(Comparator.comparingLong(ZipEntry::getTime)).orElseThrow();
-      Graded inner = archive(upload, zip.getInputStream(newest), depth + 1);
-      Result result =
-          archives.size() == 1
-              ? inner.result()
-              : inner
-                  .result()
-                  .withNote(
-                      "graded "
-                          + newest.getName()
-                          + ", the newest of "
-                          + archives.size()
-                          + " nested archives");
-      return new Graded(upload, result, inner.startIds(), inner.packedMillis(), inner.files());
+    if (listing.students().isEmpty() && !listing.archives().isEmpty()) {
+      return newestNested(files, listing.archives(), depth);
     }
     // A lone student.json still names the student.
-    List<ZipEntry> students = new ArrayList<>(listing.students());
-    listing.others().stream()
-        .filter(
-            entry -> ArchiveFiles.path(entry).equals(ZipListing.directory(entry) + Student.FILE))
-        .forEach(students::add);
-    if (students.isEmpty()) {
-      throw new RejectedException(
-          "the archive has no " + Student.FILE + "; it was not created by 'balsa lab submit'");
-    }
-    String directory = ZipListing.directory(students.getFirst());
-    long packedMillis = zip.stream().mapToLong(ZipEntry::getTime).max().orElse(0);
-    return graded(upload, Inspection.ofArchive(zip, directory, course), packedMillis);
+    StoredFile student =
+        Stream.concat(listing.students().stream(), listing.others().stream())
+            .filter(file -> file.name().equals(Student.FILE))
+            .findFirst()
+            .orElseThrow(() -> new RejectedException(NOT_SUBMITTED));
+    long packedMillis = files.stream().mapToLong(StoredFile::modifiedMillis).max().orElse(0);
+    return directory(files, student.directory(), packedMillis, depth);
   }
 
-  private Graded graded(Upload upload, Inspection inspection, long packedMillis)
-      throws IOException {
-    Result result = withCode(Result.of(inspection, replay), inspection.code());
+  /** Returns the newest submission in an archive of archives, or throws why the oldest is none. */
+  private Contents newestNested(List<StoredFile> files, List<StoredFile> archives, int depth)
+      throws IOException, RejectedException {
+    StoredFile newest = archives.getFirst();
+    Contents inner = archives.size() == 1 ? archive(newest, depth + 1) : nested(newest, depth);
+    if (inner == null) {
+      return newestNested(files, archives.subList(1, archives.size()), depth);
+    }
+    Stream<String> others =
+        files.stream().filter(file -> !file.equals(newest)).map(StoredFile::path);
+    return new Contents(
+        inner.inspection,
+        inner.packedMillis,
+        Stream.concat(inner.skipped.stream(), others).toList());
+  }
+
+  /** Returns null for an archive that is no submission, which the caller names in a note. */
+  private @Nullable Contents nested(StoredFile archive, int depth) {
+    try {
+      return archive(archive, depth + 1);
+    } catch (IOException | RejectedException unusable) {
+      return null;
+    }
+  }
+
+  private Contents directory(List<StoredFile> files, String path, long packedMillis, int depth) {
+    Inspection inspection = Inspection.of(files, path, course);
+    Listing listing = Listing.of(files);
+    List<String> skipped = new ArrayList<>();
+    for (StoredFile archive : listing.archives()) {
+      Contents inner = nested(archive, depth);
+      if (inner != null && inner.inspection.student().srn().equals(inspection.student().srn())) {
+        inspection = inspection.completedBy(inner.inspection);
+      } else {
+        skipped.add(archive.path());
+      }
+    }
+    listing.students().stream().skip(1).forEach(other -> skipped.add(other.directory()));
+    return new Contents(inspection, packedMillis, skipped);
+  }
+
+  private Graded graded(Upload upload, Contents contents) throws IOException {
+    Inspection inspection = contents.inspection;
+    long packedMillis = contents.packedMillis;
+    Result result =
+        withCode(Result.of(inspection, replay), inspection.code()).withSkipped(contents.skipped);
     if (inspection.student().equals(Student.NONE)) {
       return new Graded(upload, result, List.of(), packedMillis, null);
     }
@@ -180,7 +205,8 @@ record UploadCheck(Course course, ChallengeReplay replay, @Nullable Checker chec
       return result;
     }
     try {
-      return result.withStages(checker.check(code.utf8(), Stage.HARD_CASES, stage -> {}));
+      return result.withStages(
+          checker.check(SavedText.of(code.toArray()).text(), Stage.HARD_CASES, stage -> {}));
     } catch (InterruptedException timeout) {
       Thread.currentThread().interrupt();
       return result;

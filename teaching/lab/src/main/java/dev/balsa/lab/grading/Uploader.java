@@ -25,6 +25,9 @@ record Uploader(String name, String id, long attempt) {
   private static final Pattern CANVAS =
       Pattern.compile("([^_]+)(?:_late|_LATE)?_(\\d+)_(\\d{1,18})_.+\\.\\w+");
 
+  /** {@code 123-456 - Jane Doe - Jan 5, 2026 1000 AM}, a directory or a prefix. */
+  private static final Pattern BRIGHTSPACE = Pattern.compile("(\\d+)-\\d+ - (.+?) ?- .+");
+
   /**
    * Returns the account in a path, or {@link #NONE}. The outermost match wins, because students
    * choose the names below it.
@@ -39,6 +42,10 @@ record Uploader(String name, String id, long attempt) {
       if (blackboard.matches()) {
         long time = Long.parseLong(blackboard.group(2).replace("-", ""));
         return new Uploader(blackboard.group(1), blackboard.group(1), time);
+      }
+      Matcher brightspace = BRIGHTSPACE.matcher(name);
+      if (brightspace.matches()) {
+        return new Uploader(brightspace.group(2), brightspace.group(1), 0);
       }
       Matcher canvas = CANVAS.matcher(name);
       if (canvas.matches()) {

@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
@@ -47,6 +46,9 @@ public final class ArchiveFiles {
   /** The answers to the questions of the lab sheet. */
   public static final String ANSWERS = "answers.txt";
 
+  /** The program that the lab sheet has a student change. */
+  static final String PROGRAM = "Node.java";
+
   /** The illustrated report. */
   public static final String REPORT = "report.html";
 
@@ -54,7 +56,7 @@ public final class ArchiveFiles {
   public static final List<String> MARKERS = List.of(FIRST_TRANSCRIPT, MACHINE, CODE);
 
   /** The files that the lab sheet has a student write, which only the instructor assesses. */
-  public static final List<String> WRITTEN_WORK = List.of(ANSWERS, "Node.java");
+  public static final List<String> WRITTEN_WORK = List.of(ANSWERS, PROGRAM);
 
   /** The recording for the page. */
   static final String RECORDING = "run.ndjson";
@@ -70,7 +72,7 @@ public final class ArchiveFiles {
   private ArchiveFiles() {}
 
   /** Returns whether a file with this name is part of a submission. */
-  static boolean belongs(String name) {
+  public static boolean belongs(String name) {
     return NAME.matcher(name).matches() || WRITTEN_WORK.contains(name);
   }
 
@@ -88,10 +90,5 @@ public final class ArchiveFiles {
     } catch (ZipException notUtf8) {
       return new ZipFile(archive.toFile(), StandardCharsets.ISO_8859_1);
     }
-  }
-
-  /** Returns an entry's path with forward slashes; PowerShell writes backslashes. */
-  public static String path(ZipEntry entry) {
-    return entry.getName().replace('\\', '/');
   }
 }

@@ -3,8 +3,8 @@ package dev.balsa.lab.submission;
 import dev.balsa.lab.nodefiles.AtomicFile;
 import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.transcript.Assignment;
+import dev.balsa.server.SavedText;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -49,11 +49,29 @@ public final class Course {
     SECTION_LABEL("section", "(?:" + LABEL + ")?", LABEL_RULE + ", or nothing"),
     VARIABLE(Assignment.VARIABLE, WORD, WORD_RULE),
     FIRST_VALUE(Assignment.FIRST, WORD, WORD_RULE),
-    SECOND_VALUE(Assignment.SECOND, WORD, WORD_RULE);
+    SECOND_VALUE(Assignment.SECOND, WORD, WORD_RULE),
+    POINTS_LABEL("Raft lab", "\\P{Cc}{1,100}", "up to 100 characters"),
+    POINTS_2A("1"),
+    POINTS_2B("1"),
+    POINTS_2C("1"),
+    POINTS_QUIZ("0"),
+    POINTS_CHALLENGES("0"),
+    POINTS_STAGE_1("0"),
+    POINTS_STAGE_2("0"),
+    POINTS_STAGE_3("0"),
+    POINTS_STAGE_4("0");
 
     private final String fallback;
     private final String syntax;
     private final String rule;
+
+    Key(String points) {
+      this(points, "\\d{1,4}(?:[.,]\\d{1,2})?", "a number such as 5 or 2.5");
+    }
+
+    boolean isForGrading() {
+      return name().startsWith("POINTS_");
+    }
 
     Key(String fallback, String syntax, String rule) {
       this.fallback = fallback;
@@ -91,21 +109,18 @@ public final class Course {
    * @throws IOException if the file is unreadable or invalid; the message names the line
    */
   public static Course read(Path file) throws IOException {
-    byte[] bytes;
-    try (InputStream in = Files.newInputStream(file)) {
-      bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+    List<String> lines;
+    try {
+      lines = SavedText.read(file, FILE_BYTES_MAX).lines().toList();
     } catch (NoSuchFileException missing) {
       throw new IOException("Course profile " + file + " does not exist.", missing);
     } catch (IOException failed) {
       throw new IOException("Cannot read course profile " + file + ": " + failed, failed);
+    } catch (IllegalArgumentException invalid) {
+      throw new IOException("Course profile " + invalid.getMessage(), invalid);
     }
     String where = "Course profile " + file;
-    if (bytes.length > FILE_BYTES_MAX) {
-      throw new IOException(where + " is larger than " + (FILE_BYTES_MAX >> 10) + " KiB.");
-    }
     Map<Key, String> values = new EnumMap<>(Key.class);
-    List<String> lines =
-        new String(bytes, StandardCharsets.UTF_8).replace("\uFEFF", "").lines().toList();
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i).strip();
       if (!line.isEmpty() && !line.startsWith("#")) {
@@ -153,6 +168,7 @@ public final class Course {
   public void write(Path directory) throws IOException {
     String text =
         Arrays.stream(Key.values())
+            .filter(key -> !key.isForGrading())
             .map(key -> key + " = " + get(key) + "\n")
             .collect(Collectors.joining());
     AtomicFile.write(file(directory), text.getBytes(StandardCharsets.UTF_8));
@@ -179,6 +195,27 @@ public final class Course {
   /** Returns whether students belong to sections. */
   public boolean hasSections() {
     return !sectionLabel().isEmpty();
+  }
+
+  /** Returns whether the profile says anything about points. */
+  public boolean hasPoints() {
+    return values.keySet().stream().anyMatch(Key::isForGrading);
+  }
+
+  /** Returns the heading of the points in the gradebook. */
+  public String pointsLabel() {
+    return get(Key.POINTS_LABEL);
+  }
+
+  /**
+   * Returns the points for a complete part.
+   *
+   * @param part a step such as {@code 2a}, {@code quiz}, {@code challenges}, or {@code stage-1} to
+   *     {@code stage-4}
+   */
+  public double points(String part) {
+    Key key = Key.valueOf("POINTS_" + part.toUpperCase(Locale.ROOT).replace('-', '_'));
+    return Double.parseDouble(get(key).replace(',', '.'));
   }
 
   /** Returns the variable and the values that a student's leaders write. */
@@ -209,10 +246,18 @@ public final class Course {
 
   /**
    * Returns the student that an archive's file name suggests, or {@link Student#NONE}. The name may
-   * have a prefix, and a suffix such as {@code -1} or {@code (1)}.
+   * have a prefix, and a suffix such as {@code -1} or {@code (1)}. It may follow this profile or
+   * the default one.
    */
   public Student studentIn(String fileName) {
-    String pattern = get(Key.ARCHIVE);
+    Student student = studentIn(fileName, get(Key.ARCHIVE));
+    Student byDefault = studentIn(fileName, Key.ARCHIVE.fallback);
+    return student.srn().isEmpty() || (student.name().isEmpty() && !byDefault.equals(Student.NONE))
+        ? byDefault
+        : student;
+  }
+
+  private static Student studentIn(String fileName, String pattern) {
     String fields =
         pattern
             .replace(".", "\\.")
@@ -220,7 +265,10 @@ public final class Course {
             .replace("{id}", "(?<id>[A-Za-z0-9+.-]+?)")
             .replace("{name}", "(?<name>[^_]+?)");
     Matcher match =
-        Pattern.compile("(?:^|_)" + fields + "(?:-\\d{1,2}| ?\\(\\d+\\))?(?:\\.tar)?\\.\\w+$")
+        Pattern.compile(
+                "(?:^|_|- |Copy of )"
+                    + fields
+                    + "(?:-\\d{1,2}| ?\\(\\d+\\))?(?: - .+)?(?:\\.tar)?\\.\\w+$")
             .matcher(fileName);
     if (fileName.length() > FILE_NAME_LENGTH_MAX || !match.find()) {
       return Student.NONE;

@@ -7,6 +7,7 @@ import dev.balsa.lab.transcript.Assignment;
 import dev.balsa.lab.transcript.InconsistencyException;
 import dev.balsa.lab.transcript.Moment;
 import dev.balsa.lab.transcript.Transcript;
+import dev.balsa.server.SavedText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +15,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.zip.ZipFile;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +63,7 @@ public record Inspection(
 
   /** Checks the nodes of a working directory against the given values, without a student. */
   public static Inspection ofNodes(Path directory, Assignment assignment) throws IOException {
-    Run run = run(new DirectorySubmissionFiles(directory), assignment);
+    Run run = run(new FoundFiles(StoredFile.in(directory), "", Long.MAX_VALUE), assignment);
     return new Inspection(Student.NONE, run, null, null, null, Map.of(), List.of(), List.of());
   }
 
@@ -75,22 +77,22 @@ public record Inspection(
    */
   public static Inspection ofDirectory(Path directory, Course course, Path... otherFiles)
       throws IOException {
-    DirectorySubmissionFiles files = new DirectorySubmissionFiles(directory);
-    List.of(otherFiles).forEach(files::add);
-    return of(files, course);
+    Map<String, StoredFile> files = new TreeMap<>();
+    for (Path other : otherFiles) {
+      String name = name(other);
+      files.put(name, StoredFile.of(name, other.toRealPath()));
+    }
+    StoredFile.in(directory).forEach(file -> files.put(file.path(), file));
+    return of(List.copyOf(files.values()), "", course);
   }
 
   /**
-   * Checks a directory in an untrusted archive.
+   * Checks a directory among the untrusted files of one student.
    *
    * @param directory "" or a path that ends with a slash
    */
-  public static Inspection ofArchive(ZipFile archive, String directory, Course course) {
-    try {
-      return of(new ZipSubmissionFiles(archive, directory, ArchiveFiles.CONTENT_BYTES_MAX), course);
-    } catch (InconsistencyException inconsistency) {
-      return rejected(inconsistency);
-    }
+  public static Inspection of(List<StoredFile> files, String directory, Course course) {
+    return of(new FoundFiles(files, directory, ArchiveFiles.CONTENT_BYTES_MAX), course);
   }
 
   /** Returns the result for an unreadable submission. */
@@ -100,13 +102,13 @@ public record Inspection(
   }
 
   static Inspection of(SubmissionFiles material, Course course) {
+    List<String> notes = new ArrayList<>(material.notes());
     Student student;
     try {
-      student = student(material);
+      student = student(material, notes);
     } catch (InconsistencyException inconsistency) {
       return rejected(inconsistency);
     }
-    List<String> notes = new ArrayList<>();
     Quiz quiz = quiz(material, notes);
     Bytes links = optional(material, ArchiveFiles.CHALLENGES, notes);
     Bytes code = optional(material, ArchiveFiles.CODE, notes);
@@ -116,21 +118,41 @@ public record Inspection(
       writtenWork.computeIfAbsent(file, _ -> optional(material, file, notes));
     }
     Run run = run(material, course.assignment(student));
+    if (run instanceof Run.Rejected
+        && run(material, Course.DEFAULT.assignment(student)) instanceof Run.Accepted accepted) {
+      run = accepted; // The lab sheet does not have students pass a course profile.
+    }
     return new Inspection(
         student,
         run,
         quiz,
-        links == null ? null : SubmissionFiles.decode(links),
+        links == null ? null : text(links),
         code,
         writtenWork,
-        machine == null ? List.of() : SubmissionFiles.decode(machine).lines().toList(),
+        machine == null ? List.of() : text(machine).lines().toList(),
         notes);
   }
 
-  private static Student student(SubmissionFiles material) throws InconsistencyException {
+  /** Reads a file that a person may have saved, and notes if it is not valid text. */
+  private static Bytes read(SubmissionFiles material, String file, List<String> notes)
+      throws IOException, InconsistencyException {
+    Bytes content = material.bytes(file, ArchiveFiles.SMALL_FILE_BYTES_MAX);
+    if (!SavedText.of(content.toArray()).isValid()) {
+      notes.add(SavedText.advice(file));
+    }
+    return content;
+  }
+
+  private static String text(Bytes content) {
+    return SavedText.of(content.toArray()).text();
+  }
+
+  private static Student student(SubmissionFiles material, List<String> notes)
+      throws InconsistencyException {
     try {
+      // A name that lacks a letter is better than no student.
       Student student =
-          Student.parse(material.text(Student.FILE, ArchiveFiles.SMALL_FILE_BYTES_MAX));
+          Student.parse(text(read(material, Student.FILE, notes)).replace("\uFFFD", ""));
       if (student.srn().isEmpty()) {
         throw new IllegalArgumentException("the student number is empty");
       }
@@ -146,7 +168,7 @@ public record Inspection(
   private static @Nullable Quiz quiz(SubmissionFiles material, List<String> notes) {
     Bytes json = optional(material, ArchiveFiles.QUIZ, notes);
     try {
-      return json == null ? null : Quiz.score(SubmissionFiles.decode(json));
+      return json == null ? null : Quiz.score(text(json));
     } catch (IllegalArgumentException invalid) {
       notes.add(
           ArchiveFiles.QUIZ + " was ignored: it is not a result saved by this version's page");
@@ -158,9 +180,7 @@ public record Inspection(
   private static @Nullable Bytes optional(
       SubmissionFiles material, String file, List<String> notes) {
     try {
-      return material.files().contains(file)
-          ? material.bytes(file, ArchiveFiles.SMALL_FILE_BYTES_MAX)
-          : null;
+      return material.files().contains(file) ? read(material, file, notes) : null;
     } catch (IOException | InconsistencyException unreadable) {
       notes.add(file + " was ignored: " + unreadable.getMessage());
       return null;
@@ -265,6 +285,24 @@ public record Inspection(
 
   private static String name(Path file) {
     return String.valueOf(file.getFileName());
+  }
+
+  /**
+   * Returns this inspection of a working directory, with what only the student's archive in it has:
+   * the code from another directory, a file that was since deleted, or a passing run.
+   */
+  public Inspection completedBy(Inspection archive) {
+    Map<String, Bytes> written = new LinkedHashMap<>(archive.writtenWork);
+    written.putAll(writtenWork);
+    return new Inspection(
+        student,
+        !passed() && archive.passed() ? archive.run : run,
+        quiz == null ? archive.quiz : quiz,
+        links == null ? archive.links : links,
+        code == null ? archive.code : code,
+        written,
+        machine.isEmpty() ? archive.machine : machine,
+        Stream.concat(notes.stream(), archive.notes.stream()).distinct().toList());
   }
 
   /** Returns the checks of all steps; empty if the run was rejected. */

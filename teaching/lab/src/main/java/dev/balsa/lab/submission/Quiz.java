@@ -4,20 +4,20 @@ import dev.balsa.lab.nodefiles.JsonObjects;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
-import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A quiz score, computed from the student's answers and the answer key.
  *
- * @param right the number of correct answers
- * @param of the number of questions in a quiz
+ * @param answers whether the answer was correct, by the id of each question that was asked
  */
-public record Quiz(int right, int of) {
+public record Quiz(Map<String, Boolean> answers) {
   /** The number of questions in a quiz. */
   public static final int QUESTIONS = 10;
 
@@ -46,22 +46,28 @@ public record Quiz(int right, int of) {
     if (fields.path("schema").intValue(0) != SCHEMA || !items.isArray()) {
       throw new IllegalArgumentException("expected \"schema\": " + SCHEMA + " and \"items\"");
     }
-    int right = 0;
-    Set<String> answered = new HashSet<>();
+    Map<String, Boolean> answers = new HashMap<>();
     for (JsonNode item : items.valueStream().limit(QUESTIONS).toList()) {
       String id = item.path("id").stringValue("");
-      JsonNode response = item.path("answer");
-      if (answered.add(id)
-          && response.isString()
-          && response.asString().equals(KEY.getProperty(id))) {
-        right++;
+      if (KEY.containsKey(id)) {
+        answers.putIfAbsent(id, item.path("answer").stringValue("").equals(KEY.getProperty(id)));
       }
     }
-    return new Quiz(right, QUESTIONS);
+    return new Quiz(Map.copyOf(answers));
+  }
+
+  /** Returns the number of correct answers. */
+  public int right() {
+    return Collections.frequency(answers.values(), true);
+  }
+
+  /** Returns the number of questions in a quiz. */
+  public int of() {
+    return QUESTIONS;
   }
 
   @Override
   public String toString() {
-    return right + "/" + of;
+    return right() + "/" + QUESTIONS;
   }
 }

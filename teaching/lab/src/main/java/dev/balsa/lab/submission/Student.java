@@ -2,6 +2,7 @@ package dev.balsa.lab.submission;
 
 import dev.balsa.lab.nodefiles.AtomicFile;
 import dev.balsa.lab.nodefiles.JsonObjects;
+import dev.balsa.server.SavedText;
 import dev.balsa.server.events.PythonJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -62,9 +63,9 @@ public record Student(String srn, String name, String section) {
       return NONE;
     }
     try {
-      return parse(Files.readString(file));
+      return parse(SavedText.read(file, ArchiveFiles.SMALL_FILE_BYTES_MAX));
     } catch (IllegalArgumentException wrong) {
-      throw new IOException(file + " is invalid: " + wrong.getMessage(), wrong);
+      throw new IOException("Cannot use " + file + ": " + wrong.getMessage(), wrong);
     }
   }
 
@@ -91,6 +92,11 @@ public record Student(String srn, String name, String section) {
    */
   public String srnInFileNames() {
     return srn.replace('/', '+');
+  }
+
+  /** Returns whether a number, name or section is what the lab sheet or a message shows for one. */
+  public static boolean isPlaceholder(String text) {
+    return text.matches("(?i)(?:your[ _-]?)?(?:number|name|section)");
   }
 
   String json() {

@@ -2,8 +2,10 @@ package dev.balsa.lab.submission;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.lab.transcript.InconsistencyException;
+import dev.balsa.server.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Set;
 
 /** The submitted files, in a working directory or an archive. Not thread-safe. */
@@ -19,20 +21,14 @@ interface SubmissionFiles {
   /** Opens one of the {@link #files}. */
   InputStream open(String file) throws IOException;
 
-  /** Like {@link #text(String, int)}, with a limit of {@link #TEXT_BYTES_MAX}. */
+  /** Returns the text of a file that a node wrote, of at most {@link #TEXT_BYTES_MAX} bytes. */
   default String text(String file) throws IOException, InconsistencyException {
-    return text(file, TEXT_BYTES_MAX);
+    return SavedText.of(bytes(file, TEXT_BYTES_MAX).toArray()).text();
   }
 
-  /** Like {@link #bytes}, but returns the text, without a byte order mark. */
-  default String text(String file, int bytesMax) throws IOException, InconsistencyException {
-    return decode(bytes(file, bytesMax));
-  }
-
-  /** Decodes UTF-8, and drops a byte order mark. */
-  static String decode(Bytes content) {
-    String text = content.utf8();
-    return text.startsWith("\uFEFF") ? text.substring(1) : text;
+  /** Returns remarks on files that nearly have the name of one that counts. */
+  default List<String> notes() {
+    return List.of();
   }
 
   /**

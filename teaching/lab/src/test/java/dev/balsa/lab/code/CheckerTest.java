@@ -47,8 +47,7 @@ final class CheckerTest {
             "batches",
             "role = Role.CANDIDATE;",
             "java.util.stream.LongStream.range(0, Long.MAX_VALUE).sum();");
-    assertThat(check("\uFEFF" + source).getLast().detail())
-        .endsWith("CPU time. At MyRaft.java:14.");
+    assertThat(check(source).getLast().detail()).endsWith("CPU time. At MyRaft.java:14.");
   }
 
   @Test

@@ -110,11 +110,16 @@ class FileNamesTest {
 
     List<Row> rows =
         new Grading(Course.DEFAULT, false, new ChallengeJar(), null, Grading.DEFAULT_TIMEOUT)
-            .grade(download, reports, new ProgressBar(new PrintWriter(Writer.nullWriter()), false));
+            .grade(
+                download,
+                null,
+                reports,
+                new ProgressBar(new PrintWriter(Writer.nullWriter()), false))
+            .rows();
 
     assertThat(rows.stream().map(row -> row.result().student()))
         .containsExactlyInAnyOrderElementsOf(students);
-    assertThat(reports.toFile().list()).hasSize(2 * students.size());
+    assertThat(reports.toFile().list()).hasSize(2 * students.size() + 1);
     assertPortableAndDistinct(Stream.of(reports.toFile().list()));
     for (Row row : rows) {
       assertThat(Path.of(row.report().replace("report.html", "MyRaft.java")))

@@ -57,7 +57,11 @@ class GradingTest {
   private List<Row> grade(Path root) throws Exception {
     return new Grading(Course.DEFAULT, needsQuiz, replay, null, timeout)
         .grade(
-            root, directory.resolve("reports"), new ProgressBar(new PrintWriter(progress), true));
+            root,
+            null,
+            directory.resolve("reports"),
+            new ProgressBar(new PrintWriter(progress), true))
+        .rows();
   }
 
   private List<Row> gradeDirectory() throws Exception {
@@ -210,7 +214,9 @@ class GradingTest {
 
     List<Row> rows = rows();
     assertThat(rows.stream().map(row -> row.account() + " " + row.result().passed()))
-        .containsExactly("asha true", "mallory false", "trudy true");
+        .containsExactly("asha false", "mallory false", "trudy false");
+    assertThat(rows.getFirst().result().fault()).isEqualTo("the same run was submitted by trudy");
+    assertThat(rows.getLast().result().fault()).isEqualTo("the same run was submitted by asha");
     assertThat(rows.getLast().result().notes())
         .contains("this number was submitted by asha and mallory and trudy");
     assertThat(rows).extracting(Row::report).doesNotHaveDuplicates();
@@ -220,7 +226,8 @@ class GradingTest {
   void sameRunUnderTwoNumbersFailsBoth() throws Exception {
     download.put("a.zip", zip(asha));
     download.put("b.zip", zip(Submissions.run(directory, new Student("S3", "Copy", "C"), 0)));
-    assertThat(rows().stream().map(row -> row.result().fault()))
+    gradeDirectory();
+    assertThat(gradeDirectory().stream().map(row -> row.result().fault()))
         .containsExactly(
             "the same run was submitted by S3", "the same run was submitted by PES1UG20CS001");
     assertThat(directory.resolve("reports/S3.report.html"))
@@ -248,14 +255,16 @@ class GradingTest {
       files.put(name, name.getBytes(UTF_8));
     }
     download.putAll(under("Ravi_2_assignsubmission_file_/unpacked/", files));
-    assertThat(summary(rows())).containsExactly("S2 FAIL null");
+    assertThat(summary(gradeDirectory())).containsExactly("S2 FAIL null");
     Path reports = directory.resolve("reports");
     assertThat(reports.toFile().list())
-        .containsExactlyInAnyOrder("S2.report.html", "S2.MyRaft.java", "S2.answers.txt");
+        .containsExactlyInAnyOrder(
+            "S2.report.html", "S2.MyRaft.java", "S2.answers.txt", "class.html");
     assertThat(reports.resolve("S2.answers.txt")).hasContent("answers.txt");
 
     grade(Files.write(directory.resolve("later.zip"), zip(ravi)));
-    assertThat(reports.toFile().list()).containsExactlyInAnyOrder("S2.report.html", "earlier-1");
+    assertThat(reports.toFile().list())
+        .containsExactlyInAnyOrder("S2.report.html", "class.html", "earlier-1");
   }
 
   @Test
@@ -386,5 +395,86 @@ class GradingTest {
     GradeTable table = new GradeTable(Course.DEFAULT, rows());
     assertThat(table.csv().getLast()).contains("\"'=1+1?[2J.zip");
     assertThat(table.text().toString() + table.csv()).doesNotContain("\u001b");
+  }
+
+  private Map<String, byte[]> run(String number, String name, int seed) throws Exception {
+    return Submissions.run(directory, new Student(number, name, "A"), seed);
+  }
+
+  @Test
+  void namesAndRunsTellStudentsWithOneNumberApart() throws Exception {
+    download.put("a.zip", zip(run("NUMBER", "Meena Iyer", 2)));
+    download.put("b.zip", zip(run("NUMBER", "meena iyer", 3)));
+    download.put("c.zip", zip(run("NUMBER", "Your Name", 4)));
+    download.put("d.zip", zip(run("NUMBER", "Your Name", 5)));
+    download.put("e.zip", zip(run("NUMBER", "Tom Berg", 5)));
+
+    List<Row> rows = rows();
+    assertThat(rows).hasSize(3).allMatch(row -> row.result().passed());
+    assertThat(rows).extracting(Row::report).doesNotHaveDuplicates();
+    assertThat(rows.getFirst().result().notes())
+        .contains(
+            "not graded: b.zip",
+            "this number was submitted by Meena Iyer and Your Name and Your Name");
+  }
+
+  @Test
+  void correctedNameIsNoCopyButAnotherNameIs() throws Exception {
+    download.put("a.zip", zip(run("S5", "Asah Rao", 2)));
+    download.put("b.zip", zip(run("S5", "Asha Rao", 2)));
+    assertThat(summary(rows())).containsExactly("S5 ok null");
+    download.put("c.zip", zip(run("S5", "Tom Berg", 2)));
+    assertThat(summary(rows())).containsExactly("S5 FAIL null", "S5 FAIL null");
+  }
+
+  @Test
+  void documentFailsOnlyAStudentWithoutAnArchive() throws Exception {
+    download.put(ASHA + ".zip", zip(asha));
+    download.put(RAVI + " - Ravi.pdf", JUNK);
+    download.put("index.html", JUNK);
+    assertThat(summary(rows())).containsExactly("PES1UG20CS001 ok null", "S2 FAIL null");
+
+    download.put(ASHA + " (2).pdf", JUNK);
+    assertThat(Path.of(rows().getFirst().report()))
+        .content(UTF_8)
+        .contains("✓ Passed", "not graded: " + ASHA + " (2).pdf");
+  }
+
+  @Test
+  void archiveUnpackedAmongTheOthersHidesNone() throws Exception {
+    download.putAll(asha);
+    download.put(ASHA + ".zip", zip(asha));
+    download.put(RAVI + ".zip", zip(ravi));
+    assertThat(summary(rows())).containsExactly("PES1UG20CS001 ok null", "S2 ok null");
+  }
+
+  @Test
+  void zippedDirectoryCountsWithTheArchiveInIt() throws Exception {
+    Map<String, byte[]> files =
+        with(with(ravi, "answers.txt", "later"), "node1_TRANSCRIPT.ndjson", "");
+    files.put(RAVI + ".zip", zip(with(with(ravi, "MyRaft.java", "code"), "answers.txt", "first")));
+    files.put("friend.zip", zip(with(asha, "quiz.json", LabFixtures.quiz(9))));
+    download.put("ravi_2_2_my-lab.zip", zip(under("my-lab/", files)));
+
+    List<Row> rows = rows();
+    assertThat(summary(rows)).containsExactly("S2 ok null");
+    assertThat(rows.getFirst().result().notes()).contains("not graded: my-lab/friend.zip");
+    assertThat(directory.resolve("reports/S2.MyRaft.java")).hasContent("code");
+    assertThat(directory.resolve("reports/S2.answers.txt")).hasContent("later");
+  }
+
+  @Test
+  void reportsInsideTheDownloadAreNoUploads() throws Exception {
+    Files.write(directory.resolve(RAVI + ".zip"), zip(ravi));
+    Files.write(Files.createDirectory(directory.resolve("reports")).resolve("a.zip"), JUNK);
+    assertThat(summary(grade(directory))).containsExactly("S2 ok null");
+  }
+
+  @Test
+  void archiveOfOtherFilesWithoutAnAccountGetsNoRow() throws Exception {
+    download.put(RAVI + ".zip", zip(ravi));
+    download.put("screenshots.zip", zip(Map.of("1.png", JUNK)));
+    assertThat(summary(rows())).containsExactly("S2 ok null");
+    assertThat(directory.resolve("reports/class.html")).content(UTF_8).contains("screenshots.zip");
   }
 }

@@ -73,7 +73,7 @@ class WholeClassTest {
       assertThat(lines.get(1 + i))
           .startsWith("B," + student(i).srn() + ",\"" + student(i).name() + "\"," + grade);
     }
-    assertThat(reports.toFile().list()).hasSize(STUDENTS - 1);
+    assertThat(reports.toFile().list()).hasSize(STUDENTS).contains("class.html");
     assertThat(err.toString()).contains("#-", "] 100/200 uploads", "#] 200/200 uploads");
   }
 }

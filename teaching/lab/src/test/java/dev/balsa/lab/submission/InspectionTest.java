@@ -3,7 +3,9 @@ package dev.balsa.lab.submission;
 import static java.util.Collections.nCopies;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.balsa.server.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class InspectionTest {
@@ -90,8 +93,8 @@ class InspectionTest {
 
   @Test
   void scoresQuizWithKey() throws Exception {
-    assertThat(quiz(LabFixtures.quiz(7))).isEqualTo(new Quiz(7, 10));
-    assertThat(quiz("\uFEFF" + LabFixtures.quiz(10))).isEqualTo(new Quiz(10, 10));
+    assertThat(quiz(LabFixtures.quiz(7))).hasToString("7/10");
+    assertThat(quiz("\uFEFF" + LabFixtures.quiz(10))).hasToString("10/10");
   }
 
   @Test
@@ -102,15 +105,14 @@ class InspectionTest {
         IntStream.range(0, 10).mapToObj(i -> LabFixtures.item("q" + i, "a")).toList();
     String guess = LabFixtures.item(LabFixtures.key().firstKey(), "wrong");
 
-    assertThat(quiz(LabFixtures.quiz(invented))).isEqualTo(new Quiz(0, 10));
-    assertThat(quiz(LabFixtures.quiz(nCopies(10, correct.getFirst())))).isEqualTo(new Quiz(1, 10));
-    assertThat(quiz(LabFixtures.quiz(List.of(guess, correct.getFirst()))))
-        .isEqualTo(new Quiz(0, 10));
-    assertThat(quiz(LabFixtures.quiz(correct))).isEqualTo(new Quiz(10, 10));
+    assertThat(quiz(LabFixtures.quiz(invented))).hasToString("0/10");
+    assertThat(quiz(LabFixtures.quiz(nCopies(10, correct.getFirst())))).hasToString("1/10");
+    assertThat(quiz(LabFixtures.quiz(List.of(guess, correct.getFirst())))).hasToString("0/10");
+    assertThat(quiz(LabFixtures.quiz(correct))).hasToString("10/10");
     assertThat(quiz(LabFixtures.quiz(Stream.concat(invented.stream(), correct.stream()).toList())))
-        .isEqualTo(new Quiz(0, 10));
+        .hasToString("0/10");
     assertThat(quiz(LabFixtures.quiz(List.of("null", "{\"id\": \"q\"}", correct.getFirst()))))
-        .isEqualTo(new Quiz(1, 10));
+        .hasToString("1/10");
   }
 
   @Test
@@ -126,13 +128,14 @@ class InspectionTest {
   void rejectedRunKeepsQuizScore() throws Exception {
     Files.writeString(directory.resolve("quiz.json"), LabFixtures.quiz(8));
     Files.delete(directory.resolve("127.0.0.1_8001.log"));
-    assertThat(Inspection.ofDirectory(directory).quiz()).isEqualTo(new Quiz(8, 10));
+    assertThat(Inspection.ofDirectory(directory).quiz()).hasToString("8/10");
   }
 
   @Test
   void readingAnArchiveStopsAtTheLimit() throws Exception {
     try (ZipFile zip = ArchiveFiles.open(Archive.write(directory, "a", Map.of()))) {
-      Inspection inspection = Inspection.of(new ZipSubmissionFiles(zip, "", 2_000), Course.DEFAULT);
+      Inspection inspection =
+          Inspection.of(new FoundFiles(StoredFile.in(zip, ""), "", 2_000), Course.DEFAULT);
       assertThat(inspection.student()).isEqualTo(LabFixtures.ASHA);
       assertThat(inspection.fault()).contains("the archive expands to more than");
     }
@@ -150,5 +153,61 @@ class InspectionTest {
     assertThat(result.notes()).hasSize(2).startsWith("challenge c2: no violation");
     String many = IntStream.range(10, 99).mapToObj(i -> i + " S1").collect(joining("\n"));
     assertThat(Challenges.replay(many, "S1", replay).solved()).hasSize(Challenges.LINKS_MAX);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Answers.TXT, answers.txt", "answers.txt.txt, answers.txt", "answer.md, answers.txt",
+        "S1 answers, answers.txt",
+    "quiz (1).json, quiz.json", "challenges-2.txt, challenges.txt", "node.java, Node.java",
+        "myraft.java.txt, MyRaft.java"
+  })
+  void onlyFileWithASimilarNameIsUsed(String saved, String counted) throws Exception {
+    Files.writeString(directory.resolve(saved), "mine");
+    assertThat(Inspection.ofDirectory(directory).notes())
+        .contains(saved + " is used as " + counted);
+    try (ZipFile zip = ArchiveFiles.open(Archive.write(directory, "a", Map.of()))) {
+      assertThat(zip.getInputStream(zip.getEntry(counted))).hasContent("mine");
+    }
+  }
+
+  @Test
+  void otherFilesWithSimilarNamesAreNamed() throws Exception {
+    Files.writeString(directory.resolve("quiz.json"), LabFixtures.quiz(3));
+    List<String> unused =
+        List.of("answers.docx", "challenges (1).txt", "challenges (2).txt", "quiz (1).json");
+    for (String name :
+        Stream.concat(unused.stream(), Stream.of("Node.class", "Node.java~")).toList()) {
+      Files.writeString(directory.resolve(name), LabFixtures.quiz(9));
+    }
+    Inspection inspection = Inspection.ofDirectory(directory);
+    assertThat(inspection.notes().stream().map(note -> note.replaceFirst(" is not used.*", "")))
+        .containsExactlyElementsOf(unused);
+    assertThat(inspection.quiz()).hasToString("3/10");
+    assertThat(inspection.writtenWork()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UTF-8, true", "UTF-16LE, true", "UTF-16BE, true", "windows-1252, false"})
+  void encodingCostsNoGrade(String encoding, boolean isValid) throws Exception {
+    String mark = isValid ? "\uFEFF" : "";
+    String json = LabFixtures.ASHA.json().replace("Asha Rao", "Émile Zoë");
+    Files.write(directory.resolve(Student.FILE), (mark + json).getBytes(encoding));
+    Files.write(directory.resolve("answers.txt"), (mark + "José’s").getBytes(encoding));
+
+    Inspection inspection = Inspection.ofDirectory(directory);
+
+    assertThat(inspection.passed()).isTrue();
+    if (isValid) {
+      assertThat(inspection.notes()).isEmpty();
+      assertThat(Student.of(directory)).isEqualTo(inspection.student());
+      assertThat(inspection.student().name()).isEqualTo("Émile Zoë");
+    } else {
+      assertThat(inspection.notes())
+          .containsExactly(SavedText.advice("student.json"), SavedText.advice("answers.txt"));
+      assertThatIOException()
+          .isThrownBy(() -> Student.of(directory))
+          .withMessageContaining("Save it");
+    }
   }
 }

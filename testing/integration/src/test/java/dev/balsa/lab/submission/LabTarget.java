@@ -36,7 +36,7 @@ final class LabTarget implements FuzzTarget {
   LabTarget() throws IOException {
     Path directory = Files.createTempDirectory("balsa-fuzz");
     LabFixtures.directory(directory, LabFixtures.ASHA, 0);
-    for (String file : new DirectorySubmissionFiles(directory).files()) {
+    for (String file : new FoundFiles(StoredFile.in(directory), "", Long.MAX_VALUE).files()) {
       valid.put(file, Files.readString(directory.resolve(file), ISO_8859_1));
     }
     FileTrees.delete(directory);

@@ -1,0 +1,118 @@
+package dev.balsa.lab.grading;
+
+import dev.balsa.server.SavedText;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.commons.csv.CSVFormat;
+import org.apache.commons.csv.CSVParser;
+import org.apache.commons.csv.CSVRecord;
+
+/**
+ * A table as a spreadsheet or a course platform exports it.
+ *
+ * @param separator a comma, a semicolon or a tab
+ * @param rows all rows, including blank ones; their lengths may differ
+ */
+public record CsvTable(Path file, char separator, List<List<String>> rows) {
+  private static final int FILE_BYTES_MAX = 16 << 20;
+
+  /** A spreadsheet that expects another separator starts a cell at each of these characters. */
+  private static final Pattern FORMULA = Pattern.compile("(^|[,;\\t\\r\\n])(?=[ \"]*[=+@-])");
+
+  private static final Pattern NUMBER_OR_DASH = Pattern.compile("[+-]?\\d+(?:[.,]\\d+)?|-");
+
+  /**
+   * Reads a table with the separator that gives most rows the same number of cells.
+   *
+   * @throws IllegalArgumentException if the file is malformed or ambiguous; the message says why
+   */
+  public static CsvTable read(Path file) throws IOException {
+    if (file.toString().matches("(?i).*\\.(?:xlsx|ods|numbers)")) {
+      throw new IllegalArgumentException(file + " is a workbook. Save it as CSV in UTF-8.");
+    }
+    // Excel's hint is no row, and makes Excel ignore the byte order mark of the output.
+    String text = SavedText.read(file, FILE_BYTES_MAX).replaceFirst("^\"?sep=.\"?\\R", "");
+    Map<Character, Long> fits = new HashMap<>();
+    for (char each : ",;\t".toCharArray()) {
+      fits.put(each, fit(parse(text, format(each).setTrailingData(true).setLenientEof(true))));
+    }
+    List<Character> best =
+        Stream.of(',', ';', '\t')
+            .sorted(
+                Comparator.comparing((Character each) -> fits.getOrDefault(each, 0L)).reversed())
+            .toList();
+    long fit = fits.getOrDefault(best.getFirst(), 0L);
+    if (fit > 0 && fit == fits.getOrDefault(best.get(1), 0L)) {
+      throw new IllegalArgumentException(
+          "%s can be split at '%s' as well as at '%s'. Put quotes around its cells."
+              .formatted(file, best.getFirst(), best.get(1)));
+    }
+    try {
+      return new CsvTable(file, best.getFirst(), parse(text, format(best.getFirst())));
+    } catch (UncheckedIOException malformed) {
+      throw new IllegalArgumentException(
+          file
+              + " has a misplaced quotation mark: "
+              + Objects.requireNonNull(malformed.getCause()).getMessage(),
+          malformed);
+    }
+  }
+
+  private static CSVFormat.Builder format(char separator) {
+    return CSVFormat.EXCEL
+        .builder()
+        .setDelimiter(separator)
+        .setTrailingData(false)
+        .setLenientEof(false);
+  }
+
+  private static List<List<String>> parse(String text, CSVFormat.Builder format)
+      throws IOException {
+    try (CSVParser parser = CSVParser.parse(text, format.get())) {
+      return parser.stream().map(CSVRecord::toList).toList();
+    }
+  }
+
+  /** Ranks by how many rows have the most common width above 1, and then by that width. */
+  private static long fit(List<List<String>> rows) {
+    Map<Integer, Long> counts = new HashMap<>();
+    rows.stream()
+        .filter(row -> row.size() > 1)
+        .forEach(row -> counts.merge(row.size(), 1L, Long::sum));
+    return counts.entrySet().stream()
+        .mapToLong(count -> count.getValue() << Integer.SIZE | count.getKey())
+        .max()
+        .orElse(0);
+  }
+
+  /** Returns a cell without surrounding spaces, or "" if the row is shorter. */
+  String cell(int row, int column) {
+    List<String> cells = rows.get(row);
+    return column >= 0 && column < cells.size()
+        ? cells.get(column).replace('\u00A0', ' ').strip()
+        : "";
+  }
+
+  /** Puts an apostrophe wherever a spreadsheet could see the start of a formula. */
+  static String withoutFormulas(String cell) {
+    return NUMBER_OR_DASH.matcher(cell).matches() ? cell : FORMULA.matcher(cell).replaceAll("$1'");
+  }
+
+  /** Returns the text for Excel, which needs a byte order mark and splits no CSV file at tabs. */
+  String text() throws IOException {
+    CSVFormat format = format(separator == ';' ? ';' : ',').get();
+    StringBuilder out = new StringBuilder("\uFEFF");
+    for (List<String> row : rows) {
+      format.printRecord(out, row.stream().map(CsvTable::withoutFormulas).toArray());
+    }
+    return out.toString();
+  }
+}
