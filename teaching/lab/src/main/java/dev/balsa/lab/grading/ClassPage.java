@@ -119,7 +119,7 @@ final class ClassPage {
     out.append("<section id=\"quiz\"><h2>Quiz</h2><table>\n");
     out.append(Markup.row("th", List.of("question", "missed", "asked")));
     List<Map.Entry<String, List<Boolean>>> questions = new ArrayList<>(quiz.entrySet());
-    questions.sort(Comparator.comparing(each -> -Collections.frequency(each.getValue(), false)));
+    questions.sort(Comparator.comparingInt(each -> -Collections.frequency(each.getValue(), false)));
     for (Map.Entry<String, List<Boolean>> each : questions) {
       Matcher wording =
           Pattern.compile("'" + each.getKey() + "': \\{\\s*question: '(.*)',").matcher(texts);
