@@ -148,6 +148,20 @@ class GradebookTest {
   }
 
   @Test
+  void accountIdentifiesAStudentWithAWrongNumberAndANickname() throws IOException {
+    uploads.add(passing("bergthomas_1_1_a.zip", "X1", "Tom"));
+    assertThat(csv("ID,Name|42,Asha Rao|7,\"Berg, Thomas\"")).endsWith("Thomas\",2.5,|");
+  }
+
+  @Test
+  void gradeThatEqualsAStudentNumberIsNoNumber() throws IOException {
+    uploads.add(passing("b.zip", "X1", "Jo Li"));
+    uploads.add(passing("c.zip", "X2", "Tom Berg"));
+    assertThat(csv("Name,Lab 1|Ravi Nair,42|Asha Rao,9|Jo Li,8|Tom Berg,7"))
+        .contains("|Ravi Nair,42,0,none|Asha Rao,9,2.5,|");
+  }
+
+  @Test
   void nobodyGetsPointsOnDoubtfulEvidence() throws IOException {
     uploads.add(passing("b.zip", "X1", "Jo Li"));
     uploads.add(passing("c.zip", "X2", "Tom Berg"));
