@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param phase the lifecycle phase
  * @param core the state of the core
  * @param appliedIndex the index of the last applied entry; never greater than the commit index
- * @param lastContactMillis the time since the last message from the leader; 0 on the leader, or -1
- *     if none was received
+ * @param lastContactMillis the time since the last message from the leader or, if this member has
+ *     led since, from a follower; 0 on the leader, or -1 if none was received
  * @param followersMillis on the leader, the time since each follower's last response in this term;
  *     otherwise empty
  * @param pendingVotesMillis while there is no leader, how long this member has been waiting for

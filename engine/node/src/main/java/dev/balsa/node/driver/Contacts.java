@@ -40,6 +40,8 @@ final class Contacts {
         if (received.message() instanceof Message.AppendEntries) {
           leaderNanos = nowNanos;
         } else if (received.message() instanceof Message.AppendEntriesResponse response) {
+          // This member is the leader. Once deposed, it has lacked one only since this moment.
+          leaderNanos = nowNanos;
           heard(response.from(), nowNanos);
         }
       }

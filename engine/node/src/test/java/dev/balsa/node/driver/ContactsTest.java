@@ -35,6 +35,14 @@ class ContactsTest {
   }
 
   @Test
+  void deposedLeaderHadALeaderUntilItsLastResponse() {
+    hear(1, 4, heartbeat(2, 4));
+    hear(900, 5, response(2, 5));
+    contacts.afterTurn(950 * MILLI, 6, List.of());
+    assertThat(contacts.leaderMillis(1_000 * MILLI)).isEqualTo(100);
+  }
+
+  @Test
   void tracksFollowerResponsesPerTerm() {
     hear(5, 4, response(2, 4));
     hear(6, 4, response(3, 4));
