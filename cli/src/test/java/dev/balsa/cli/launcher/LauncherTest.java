@@ -78,6 +78,16 @@ class LauncherTest {
         .containsExactly("<put>", "<>", "<*>", "<two  spaces>", "<café>", "<$HOME>");
   }
 
+  @ParameterizedTest
+  @CsvSource({"Ubuntu, page, true", "Ubuntu, lab, true", "Ubuntu, get, false", "'', page, false"})
+  void pageListensOnPlainIpv4UnderWsl(String distribution, String command, boolean isIpv4)
+      throws Exception {
+    checkout.becomeReleaseWithoutRuntime();
+    checkout.with("WSL_DISTRO_NAME", distribution);
+    List<String> lines = checkout.run(directory, "a checkout with ü/balsa", command, "--page");
+    assertThat(lines.contains("<-Djava.net.preferIPv4Stack=true>")).isEqualTo(isIpv4);
+  }
+
   @Test
   void runsSourceFileInPlaceOfTheProgram() throws Exception {
     Checkout.write(directory.resolve("My Node.java"), "");

@@ -10,6 +10,7 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -19,12 +20,14 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -34,11 +37,13 @@ import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
+import java.net.Inet4Address;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.SocketException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.nio.channels.spi.SelectorProvider;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -115,7 +120,9 @@ public final class HttpPort implements AutoCloseable {
     }
     try {
       Channel listening =
-          (address instanceof UnixDomainSocketAddress file ? unixBootstrap(file) : tcpBootstrap())
+          (address instanceof UnixDomainSocketAddress file
+                  ? unixBootstrap(file)
+                  : tcpBootstrap((InetSocketAddress) address))
               .option(ChannelOption.SO_BACKLOG, BACKLOG)
               .option(ChannelOption.AUTO_READ, accepts)
               .childOption(ChannelOption.AUTO_READ, false)
@@ -199,17 +206,21 @@ public final class HttpPort implements AutoCloseable {
     }
   }
 
-  private ServerBootstrap tcpBootstrap() {
+  private ServerBootstrap tcpBootstrap(InetSocketAddress address) {
+    // By default, Java binds 127.0.0.1 as ::ffff:127.0.0.1, which WSL2 does not relay to Windows.
+    boolean isIpv4 = address.getAddress() instanceof Inet4Address host && !host.isAnyLocalAddress();
+    SocketProtocolFamily family = isIpv4 ? SocketProtocolFamily.INET : null;
+    ChannelFactory<ServerChannel> channels =
+        EventLoops.canUseEpoll()
+            ? () -> new EpollServerSocketChannel(family)
+            : () -> new NioServerSocketChannel(SelectorProvider.provider(), family);
     ServerBootstrap bootstrap = new ServerBootstrap();
     if (EventLoops.canUseEpoll()) {
       bootstrap.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, UNSENT_BYTES_MAX);
     }
     return bootstrap
         .group(acceptors, loops)
-        .channel(
-            EventLoops.canUseEpoll()
-                ? EpollServerSocketChannel.class
-                : NioServerSocketChannel.class)
+        .channelFactory(channels)
         .option(ChannelOption.SO_REUSEADDR, true)
         .childOption(ChannelOption.TCP_NODELAY, true)
         .childOption(ChannelOption.SO_KEEPALIVE, true);
