@@ -36,6 +36,7 @@ public record Checker(Path jdk) {
   /** The time after which a check is stopped, however little CPU time it has had. */
   public static final Duration ELAPSED_TIME_MAX = Duration.ofMinutes(20);
 
+  /** The limit is on CPU time, so that a busy machine does not fail a correct solution. */
   private static final Duration CPU_TIME_MAX = Duration.ofMinutes(2);
 
   private static final String HEAP_MAX = "-Xmx256m";
@@ -128,7 +129,7 @@ public record Checker(Path jdk) {
           return null;
         });
     Thread readerThread = Thread.ofPlatform().daemon().name("checker output").start(reader);
-    boolean hasEnded = awaitEnd(process);
+    boolean hasEnded = process.waitFor(ELAPSED_TIME_MAX.toSeconds(), TimeUnit.SECONDS);
     process.toHandle().destroyForcibly();
     readerThread.join();
     // A JVM that was stopped may have written only a part of its next result.
@@ -150,12 +151,8 @@ public record Checker(Path jdk) {
                       + ". "
                       + Printable.of(Files.readString(errors, StandardCharsets.ISO_8859_1), 500))
               : new Finding(
-                  "The check takes too long",
-                  "It reached the limit of "
-                      + CPU_TIME_MAX.toMinutes()
-                      + " minutes of CPU time or "
-                      + ELAPSED_TIME_MAX.toMinutes()
-                      + " minutes in all.");
+                  LoopLimit.TOO_LONG,
+                  "It reached the limit of " + ELAPSED_TIME_MAX.toMinutes() + " minutes in all.");
       results.add(StageResult.rejected(Stage.of(results.size() + 1), finding));
       listener.accept(results.getLast());
     }
@@ -164,19 +161,6 @@ public record Checker(Path jdk) {
 
   private static boolean isComplete(List<StageResult> results, Stage last) {
     return !results.isEmpty() && (!results.getLast().passed() || results.getLast().stage() == last);
-  }
-
-  /** The limit is on CPU time, so that a busy machine does not fail a correct solution. */
-  private static boolean awaitEnd(Process process) throws InterruptedException {
-    for (long second = 0; second < ELAPSED_TIME_MAX.toSeconds(); second++) {
-      if (process.waitFor(1, TimeUnit.SECONDS)) {
-        return true;
-      }
-      if (process.info().totalCpuDuration().orElse(Duration.ZERO).compareTo(CPU_TIME_MAX) > 0) {
-        break;
-      }
-    }
-    return false;
   }
 
   /**
@@ -205,7 +189,7 @@ public record Checker(Path jdk) {
         .daemon()
         .start(() -> {
           try {
-            Finding stuck = LoopLimit.awaitStuck(checking);
+            Finding stuck = LoopLimit.awaitStuck(checking, CPU_TIME_MAX);
             out.println(
                 JSON.writeValueAsString(StageResult.rejected(Stage.of(passed.get() + 1), stuck)));
           } catch (InterruptedException e) {

@@ -22,6 +22,8 @@ public final class LoopLimit {
   private static final int ITERATIONS_MAX = 100_000;
   private static final ThreadLocal<int[]> ITERATIONS = ThreadLocal.withInitial(() -> new int[1]);
 
+  static final String TOO_LONG = "The check takes too long";
+
   private static final String TITLE = "An endless loop";
   private static final Duration STUCK = Duration.ofSeconds(3);
   private static final long SAMPLE_MILLIS = 500;
@@ -47,13 +49,22 @@ public final class LoopLimit {
   /**
    * Waits until the thread has spent several seconds of CPU time in one handler, which a loop
    * within the JDK can do without being counted, and then describes where it is.
+   *
+   * @param cpuTimeMax ends the wait too, once this process has used it. The parent cannot enforce
+   *     that limit, because on macOS the JDK reports no CPU time for a child
    */
-  static Finding awaitStuck(Thread thread) throws InterruptedException {
+  static Finding awaitStuck(Thread thread, Duration cpuTimeMax) throws InterruptedException {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     long handlers = -1;
     long startNanos = 0;
     while (true) {
       Thread.sleep(SAMPLE_MILLIS);
+      Duration used = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+      if (used.compareTo(cpuTimeMax) > 0) {
+        return new Finding(
+            TOO_LONG,
+            "It reached the limit of " + cpuTimeMax.toMinutes() + " minutes of CPU time.");
+      }
       long cpuNanos = threads.getThreadCpuTime(thread.threadId());
       String place = Solution.place(thread.getStackTrace(), false);
       if (handlers != HANDLERS.get() || place.isEmpty()) {
