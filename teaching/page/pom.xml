@@ -67,6 +67,23 @@
         </dependency>
       </dependencies>
     </profile>
+    <!-- Only OperatorPageTest needs the program, so the quick tier of this module does not wait for the tests of that one. -->
+    <profile>
+      <id>browser</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.balsa</groupId>
+          <artifactId>balsa-cli</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- Writes index.html and challenges.jar for ./balsa and for releases. The browser tests translate the page themselves. -->
     <profile>
       <id>launcher</id>

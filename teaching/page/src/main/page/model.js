@@ -63,8 +63,9 @@ export function placeOf(state, id) {
   return learners.includes(id) || next.includes(id) ? 'learns' : 'out';
 }
 
-/** Returns why a member takes no part: `unobserved`, `silent`, `stopped` or `paused`; undefined if it is running. */
-export function absenceOf({ isUnobserved, running, paused, facts }) {
+/** Returns why a member takes no part: `starting`, `unobserved`, `silent`, `stopped` or `paused`; undefined if it is running. */
+export function absenceOf({ isStarting, isUnobserved, running, paused, facts }) {
+  if (isStarting) return 'starting';
   if (isUnobserved) return 'unobserved';
   if (!running) return facts.isSilent ? 'silent' : 'stopped';
   return paused ? 'paused' : undefined;
@@ -127,6 +128,7 @@ export function fold(state, line) {
   const member = line.node ? state.members[line.node] : null;
   const change = CHANGES[line.kind];
   /* A page that connects late may have missed the event that added a member. */
+  if (member?.isStarting && ['started', 'state', 'stopped'].includes(line.kind)) member.isStarting = false;
   if (change && [line.node, line.from, line.to].every(id => !id || !state.polledConfiguration || state.members[id])) change(state, line, member);
   forget(state);
 }
@@ -184,6 +186,8 @@ function sampleCommit(member, { micros, commit }) {
 }
 
 const CHANGES = {
+  /** A process exists, but has not reported yet. */
+  starting(state, line, member) { member.isStarting = !member.running; },
   started(state, line, member) {
     Object.assign(member, { running: true, paused: false, writes: [], isUnobserved: false });
     if (line.entries && member.isReal) {
@@ -288,7 +292,7 @@ const CHANGES = {
     const before = member.files.get(name)?.text ?? '';
     const file = error || keep > before.length ? { error: error ?? 'unknown' } : { text: before.slice(0, keep) + text, tailBytes };
     member.files.set(name, file);
-    if (name.endsWith('.state_machine')) member.stateFile = parseStateFile(file.text);
+    if (name.endsWith('.state_machine')) member.stateFile = inOrderOfChange(member.stateFile, parseStateFile(file.text));
   },
   /** Only servers without consensus report this. */
   stored(state, line, member) { apply(member.values, [line]); },
@@ -324,6 +328,12 @@ function parseStateFile(json) {
   } catch {
     return undefined;
   }
+}
+
+/** The picture shows a node's last pair, which must be the one that was written last. */
+function inOrderOfChange(before = new Map(), values = new Map()) {
+  const unchanged = [...before].filter(([key, value]) => values.get(key) === value);
+  return new Map([...unchanged, ...values]);
 }
 
 function forget(state) {

@@ -33,7 +33,7 @@ export class NodeControls {
     const isolated = ids.filter(id => ids.length > 1 && ids.every(other => other === id || isCut(state, id, other)));
     Object.assign(this, { member, isolated, others: ids.filter(id => id !== chosen), cuts: Object.keys(state.cuts) });
     byId('ask').textContent = texts.ask(chosen);
-    byId('crash').firstElementChild.textContent = member.running ? texts.crash(chosen) : texts.start(chosen);
+    byId('crash').firstElementChild.textContent = member.running || member.isStarting ? texts.crash(chosen) : texts.start(chosen);
     byId('cut').firstElementChild.textContent = isolated.includes(chosen) ? texts.reconnect(chosen) : texts.cutOff(chosen);
     byId('mend').hidden = !this.cuts.length;
     this.#drawReal();
@@ -54,7 +54,7 @@ export class NodeControls {
   }
 
   crash() {
-    this.acts({ what: this.member.running ? 'kill' : 'start', one: this.member.id });
+    this.acts({ what: this.member.running || this.member.isStarting ? 'kill' : 'start', one: this.member.id });
   }
 
   /** Reconnecting a node leaves the other isolated nodes isolated, unless there are no others to connect it to. */

@@ -95,7 +95,7 @@ function show(view) {
   }
   sources.draw(view.source);
   byId('motto').textContent = view.motto;
-  nodeControls.writeTo(playback.run.head?.variable ?? 'lunch');
+  nodeControls.writeTo(playback.run.head?.ownKey ?? 'lunch');
   drawLayout(view);
   drawnView = view;
   view.draw();

@@ -3,62 +3,75 @@
 /** A healthy leader sends messages at shorter intervals than this. */
 const SILENT_MICROS = 200_000;
 
-/** After the page connects, an existing leader is reported within this time. */
-const LEADER_REPORT_MICROS = 1_500_000;
+/** After the page has first heard from a member, an existing leader is reported within this time. */
+const LEADER_REPORT_MICROS = 3_000_000;
 
+/** An outage has `from`, `to` and `why`. With `isBound`, polls have missed its true start or end, and it may have been shorter. */
 export class Outages {
   constructor() {
-    Object.assign(this, { ended: [], isFirst: true, sawStart: false, current: { from: 0, why: ['first'] } });
-    /** The time of each leader's last message. */
-    this.leaders = new Map();
-    /** The members that report their own events. The others are observed only through their followers. */
+    Object.assign(this, { ended: [], current: undefined, sawStart: false, term: 0 });
+    /** The latest leader, if it still leads: its `node`, when it was last `seen` to lead, and whether that was in a poll. */
+    this.leader = undefined;
+    /** The members that report their own state. The others are observed only through their followers. */
     this.heard = new Set();
-    this.followed = new Map();
+    /** The members whose messages are observed. */
+    this.sending = new Set();
   }
 
   add(lines) {
     for (const line of lines) this.#add(line);
   }
 
-  #add({ kind, micros, node, role, leader, running = true, why }) {
+  #add(line) {
+    const { kind, micros, node, role, running = true, why } = line;
     if (kind === 'send' || kind === 'lost') {
       this.heard.add(node);
-      if (this.leaders.has(node)) this.leaders.set(node, micros);
+      this.sending.add(node);
+      if (this.leader && node === this.leader.node) Object.assign(this.leader, { seen: micros, isPolled: false });
     } else if (kind === 'started') {
-      if (this.isFirst && !this.sawStart) this.current.from = micros;
+      if (!this.term && !this.sawStart) this.current = { from: micros, why: ['first'] };
       this.sawStart = true;
-    } else if (why === 'silent') this.#lose(this.leaders.get(node) ?? micros, node, ['silent', node]);
-    else if (kind === 'stopped' || kind === 'paused') this.#lose(micros, node, [kind, node]);
-    else if (kind === 'leader') this.#follow(micros, node, leader);
+    } else if (kind === 'stopped' && why === 'silent') this.#lose(node, this.leader?.seen, 'silent');
+    else if (kind === 'stopped' || kind === 'paused') this.#lose(node, micros, kind);
+    else if (kind === 'leader') this.#follow(line);
     else if (kind === 'role' || kind === 'state') {
-      if (running && role === 'leader') this.#gain(micros, node);
-      else this.#lose(micros, node, ['steppedDown', node]);
-      if (running && kind === 'state') this.#follow(micros, node, leader);
+      if (line.polled) this.sending.delete(node);
+      if (!line.inferred) this.heard.add(node);
+      if (running && role === 'leader') this.#gain(node, line);
+      else this.#lose(node, line.polled ? this.leader?.seen : micros, line.inferred ? 'silent' : 'steppedDown');
+      if (running && kind === 'state' && !line.inferred) this.#follow(line);
     }
   }
 
-  #follow(micros, node, leader) {
-    const former = this.followed.get(node);
-    if (leader === former) return;
-    this.followed.set(node, leader);
-    if (leader && !this.heard.has(leader)) this.#gain(micros, leader);
-    else if (!leader && !this.heard.has(former)) this.#lose(micros, former, ['silent', former]);
+  #follow(line) {
+    const { micros, leader, term, polled } = line;
+    if (leader && (term > this.term || !this.heard.has(leader))) this.#gain(leader, line);
+    else if (leader) return;
+    else if (!this.term) this.current ??= { from: micros, why: ['first'], isBound: polled };
+    else if (!this.heard.has(this.leader?.node)) this.#lose(this.leader?.node, polled ? this.leader?.seen : micros, 'silent');
   }
 
-  #gain(micros, node) {
+  #gain(node, { micros, term, polled }) {
+    /* A deposed leader may not know it yet. */
+    if (term < this.term) return;
     /* A machine failure is detected late, possibly after a new leader has been elected. */
-    for (const [other, sent] of this.leaders) {
-      if (other !== node && sent < micros - SILENT_MICROS) this.#lose(sent, other, ['silent', other]);
+    const former = this.leader;
+    if (former && former.node !== node && former.seen < micros - SILENT_MICROS) {
+      if (former.isPolled) this.#lose(former.node, former.seen, 'replaced');
+      else if (this.sending.has(former.node)) this.#lose(former.node, former.seen, 'silent');
     }
-    this.leaders.set(node, this.leaders.get(node));
-    if (!this.current) return;
-    const isKnown = !this.isFirst || this.sawStart || micros > LEADER_REPORT_MICROS;
-    if (isKnown) this.ended.push({ ...this.current, to: micros });
-    Object.assign(this, { current: undefined, isFirst: false });
+    if (this.#isCertain(micros)) this.ended.push({ ...this.current, to: micros, isBound: this.current.isBound || polled });
+    Object.assign(this, { leader: { node, seen: micros, isPolled: polled }, term, current: undefined });
   }
 
-  #lose(micros, node, why) {
-    if (this.leaders.delete(node) && !this.leaders.size) this.current = { from: micros, why };
+  #lose(node, from, why) {
+    if (!this.leader || node !== this.leader.node) return;
+    Object.assign(this, { current: { from, why: [why, node], isBound: this.leader.isPolled }, leader: undefined });
+  }
+
+  /** The first member to report may just be cut off from a leader whose report is on its way. */
+  #isCertain(micros) {
+    return this.current && (this.term || this.sawStart || micros > this.current.from + LEADER_REPORT_MICROS);
   }
 
   /** Returns the outage in progress at the given time. */
@@ -69,6 +82,6 @@ export class Outages {
 
   /** Returns all outages. An ongoing outage is counted up to `end`. */
   allUntil(end) {
-    return this.current && (!this.isFirst || this.sawStart) ? [...this.ended, { ...this.current, to: end }] : this.ended;
+    return this.#isCertain(end) ? [...this.ended, { ...this.current, to: end }] : this.ended;
   }
 }

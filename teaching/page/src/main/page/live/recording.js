@@ -13,7 +13,7 @@ const PAUSE_MICROS = 1_000_000;
 const NUMBERS = ['node', 'nanos', 'from', 'to', 'term', 'vote', 'leader', 'commit', 'durable', 'last', 'index', 'sequence',
   'match', 'arrives', 'count', 'since', 'heardMillis', 'behind', 'syncMicros', 'roomBytes', 'shiftNanos', 'start', 'keep', 'tailBytes',
   'omitted', 'prev', 'prevTerm', 'lastIndex', 'lastTerm', 'applied', 'flight'];
-const TRUTHS = ['running', 'granted', 'success', 'inferred', 'isDiskFull'];
+const TRUTHS = ['running', 'granted', 'success', 'inferred', 'polled', 'isDiskFull'];
 const TEXTS = ['message', 'why', 'what', 'reason', 'name', 'text'];
 const ROLES = ['follower', 'pre-candidate', 'candidate', 'leader'];
 
@@ -46,7 +46,7 @@ const SHAPES = {
 /** The required fields for each kind of line. */
 const REQUIRED_FIELDS = {
   state: ['node', 'running', 'role', 'term', 'leader', 'commit', 'durable', 'last'],
-  started: ['node'], stopped: ['node'], paused: ['node'], resumed: ['node'], dropped: ['node', 'count'],
+  starting: ['node'], started: ['node'], stopped: ['node'], paused: ['node'], resumed: ['node'], dropped: ['node', 'count'],
   role: ['node', 'role', 'term'], leader: ['node', 'leader', 'term'], commit: ['node', 'index'],
   persist: ['node', 'sequence', 'entries'], persisted: ['node', 'sequence'], proposed: ['node', 'index'],
   refused: ['node', 'leader'], received: ['node', 'from'], explained: ['node', 'lines'], facts: ['node'],
@@ -55,13 +55,16 @@ const REQUIRED_FIELDS = {
   progress: ['node', 'followers'], move: ['text'], call: ['lines'], printed: ['node', 'text'],
 };
 
-function parse(text, number) {
+function objectOf(text) {
   try {
     const line = JSON.parse(text);
-    if (line && typeof line === 'object' && !Array.isArray(line)) return line;
-  } catch { /* Rejected below. */ }
-  return reject('noJson', number);
+    return typeof line === 'object' && !Array.isArray(line) ? line : null;
+  } catch {
+    return null;
+  }
 }
+
+const parse = (text, number) => objectOf(text) ?? reject('noJson', number);
 
 /** Parses the header line, which describes the members and the source of the events. */
 export function headOf(text) {
@@ -69,7 +72,9 @@ export function headOf(text) {
   if (head.kind !== 'recording') reject('noRecording');
   if (head.schema !== SCHEMA) reject('otherSchema', head.schema, SCHEMA);
   if (!areMembers(head.members)) reject('noMembers', LIMITS.members);
-  if (!['string', 'undefined'].includes(typeof head.variable)) reject('wrong', 1, 'variable', head.variable);
+  for (const name of ['variable', 'first', 'second', 'ownKey']) {
+    if (!['string', 'undefined'].includes(typeof head[name])) reject('wrong', 1, name, head[name]);
+  }
   if (head.replay !== undefined && !isReplay(head.replay)) reject('wrong', 1, 'replay', JSON.stringify(head.replay));
   return head;
 }
@@ -98,7 +103,7 @@ export class LineReader {
     if (line.kind === 'continued') this.begin = line.nanos - (this.micros + PAUSE_MICROS) * 1000;
     /* A new observer reports every stopped node, but such a report does not give the time of the stop. */
     if (line.kind === 'stopped' && !this.running.delete(line.node)) line.kind = 'absent';
-    if (line.running || line.kind === 'started' || line.kind === 'role') this.running.add(line.node);
+    if (line.running || ['starting', 'started', 'role'].includes(line.kind)) this.running.add(line.node);
     this.begin ??= line.nanos ?? 0;
     /* Time is monotonic: a late event is drawn at the current time. */
     this.micros = Math.max(this.micros, this.#microsOf(line.nanos) ?? 0);
@@ -114,6 +119,21 @@ export class LineReader {
   #microsOf(nanos) {
     return nanos === undefined ? undefined : Math.max(0, (nanos - this.begin) / 1000);
   }
+}
+
+/** Returns the text of a file, which is compressed if its name ends in `.gz`. @throws RecordingError if it is damaged or too large */
+export async function contentsOf(file) {
+  let bytes = 0;
+  const limit = new TransformStream({
+    transform(part, out) {
+      bytes += part.length;
+      if (bytes > LIMITS.bytes) out.error();
+      else out.enqueue(part);
+    },
+  });
+  const stream = file.name.endsWith('.gz') ? file.stream().pipeThrough(new DecompressionStream('gzip')) : file.stream();
+  return new Response(stream.pipeThrough(limit)).text()
+    .catch(() => bytes > LIMITS.bytes ? reject('tooLarge', LIMITS.bytes) : reject('unreadable'));
 }
 
 /** Parses a complete recording. @throws RecordingError if it is invalid */
@@ -132,6 +152,8 @@ export function recordingOf(text) {
     if (number === 1) {
       head = headOf(each);
       reader = new LineReader(head);
+    } else if (next < 0 && each.startsWith('{') && !objectOf(each)) {
+      /* The writer was killed, or the file was copied, in the middle of this line. */
     } else if (each.trim()) {
       const line = reader.read(each);
       if (line) lines.push(line);

@@ -1,6 +1,6 @@
 /* The buttons that switch between the sources, and the live and recorded tapes, by address. */
 import { byId, html, arrowKeyHandler } from '../dom.js';
-import { headOf, LIMITS, RecordingError, recordingOf } from './recording.js';
+import { headOf, RecordingError, recordingOf, contentsOf } from './recording.js';
 import { Replay } from '../replay/replay.js';
 import { LiveTape, Tape } from './tape.js';
 import { liveTexts } from './texts-live.js';
@@ -119,8 +119,7 @@ export class Sources {
 
   /** Opens a file that the visitor selected. */
   async openFile(file) {
-    if (file.size > LIMITS.bytes) this.router.report(liveTexts.badRecording.tooLarge(LIMITS.bytes));
-    else this.openText(await file.text());
+    await contentsOf(file).then(text => this.openText(text), error => this.router.report(error.message));
   }
 
   /** Shows a recording, or reports why it is invalid. */

@@ -13,6 +13,8 @@ export class TapeNarration extends Narration {
   #term = 0;
   /** The nodes that have started or campaigned, and have not found a leader since. */
   #searching = new Set();
+  /** Whether each node was running when it was last reported. */
+  #runs = new Map();
   /** Whether each member is a learner. */
   #members;
 
@@ -31,6 +33,11 @@ export class TapeNarration extends Narration {
 
   #describe(line) {
     const { kind, node } = line;
+    const ran = this.#runs.get(node);
+    if (['started', 'stopped', 'state'].includes(kind)) this.#runs.set(node, line.running ?? kind === 'started');
+    /* A member without events shows only in its state that it has stopped or returned. */
+    if (kind === 'state' && line.running && ran === false) return ['returned', node];
+    if (kind === 'state' && !line.running && ran && line.inferred) return ['silent', node];
     switch (kind) {
       case 'started':
         this.#searching.add(node);
@@ -45,7 +52,7 @@ export class TapeNarration extends Narration {
       case 'members': return this.#describeMembers(line.members);
       case 'restore-snapshot': return ['restored', node, line.index];
       case 'dropped': return [kind, node, line.count];
-      case 'paused': case 'resumed': case 'cut': case 'mended': case 'continued': return [kind, node];
+      case 'starting': case 'paused': case 'resumed': case 'cut': case 'mended': case 'continued': return [kind, node];
       default: return undefined;
     }
   }

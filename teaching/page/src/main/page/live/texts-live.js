@@ -5,6 +5,7 @@ const upper = text => text[0].toUpperCase() + text.slice(1);
 const counted = (count, one, many = `${one}s`) => `${count.toLocaleString('en')} ${count === 1 ? one : many}`;
 const span = micros => micros < 1e6 ? `${Math.round(micros / 1e3)} ms`
   : micros < 6e7 ? `${(micros / 1e6).toFixed(1)} s` : `${Math.floor(micros / 6e7)} min ${Math.floor(micros % 6e7 / 1e6)} s`;
+export const durationOf = (micros, isBound) => `${isBound ? 'up to ' : ''}${span(micros)}`;
 const shown = value => `“${String(value).slice(0, 40)}”`;
 const again = 'Record the run again, or open another file.';
 
@@ -31,7 +32,10 @@ export function clusterTexts(isLab, nameOf) {
     whyOf: id => `reported by ${node(id)}`,
     verdicts: {
       unheard: () => [`No ${noun} is running`, `Each ${noun} appears here as soon as it responds.`],
-      electing: (micros, needed, all) => ['No leader', `Writes ${micros === undefined ? 'are unavailable' : `have been unavailable for ${span(micros)}`}. ${
+      starting: ids => [`${are(ids)} starting`, `Each ${noun} appears here as soon as it responds.`],
+      noAnswer: () => [`No ${noun} responds`, 'The cluster has stopped, or this page cannot reach it.'],
+      unconfirmed: (leader, follower) => ['The leader does not respond', `This page cannot reach ${node(leader)}, but ${node(follower)} still follows it.`],
+      electing: (length, needed, all) => ['No leader', `Writes ${length ? `have been unavailable for ${length}` : 'are unavailable'}. ${
         quorum(needed, all)} An election succeeds only if that many can communicate.`],
       down: (running, needed, all) => [`No ${majority}`, `Writes are unavailable with only ${counted(running, voter)} up. ${quorum(needed, all)}`],
       partitioned: (needed, all) => [`No ${majority}`, `Writes are unavailable: the network partition leaves no ${majority} connected. ${quorum(needed, all)}`],
@@ -41,6 +45,7 @@ export function clusterTexts(isLab, nameOf) {
         `${leader ? leads(leader) : 'No leader is known.'}${isLab ? '' : ' Add all members to --endpoints to see their state.'}`],
       missing: (ids, leader, spare) => [`${are(ids)} unavailable`, `${leads(leader)} Writes continue, ${
         spare ? `and the cluster can tolerate ${counted(spare, 'more failure')}` : `but one more failure would leave no ${majority}`}.`],
+      joining: (ids, leader) => [`${are(ids)} starting`, leads(leader)],
       late: (id, behind, leader) => [`${Node(id)} is behind`, `It lacks ${behind} of ${leader.last} log entries. ${leads(leader)}`],
       stray: (id, leader) => [`${Node(id)} is not following the leader`, leads(leader)],
       well: (leader, voters, learners) => [`All ${noun}s are up`,
@@ -52,13 +57,16 @@ export function clusterTexts(isLab, nameOf) {
       silent: id => `${node(id)} stopped responding`,
       paused: id => `${node(id)} was frozen`,
       steppedDown: id => `${node(id)} stepped down`,
+      replaced: id => `${node(id)} was replaced`,
     },
     happened: {
+      starting: id => `*${Node(id)}* is starting.`,
       started: id => `*${Node(id)}* has started.`,
       restarted: id => `*${Node(id)}* has restarted with the log on its disk.`,
       killed: id => `*${Node(id)}* has crashed.`,
       interrupted: id => `*${Node(id)}* has shut down.`,
       silent: id => `*${Node(id)}* is not responding.`,
+      returned: id => `*${Node(id)}* is responding again.`,
       paused: id => `*${Node(id)}* is frozen: it neither sends nor receives messages.`,
       resumed: id => `*${Node(id)}* is running again.`,
       'pre-candidate': id => `*${Node(id)}* has not heard from a leader and starts a PreVote round.`,
@@ -79,7 +87,6 @@ export function clusterTexts(isLab, nameOf) {
 }
 
 export const liveTexts = {
-  span,
   sources: { simulated: 'Simulated', live: 'Live', recorded: 'Recorded' },
   mottos: {
     simulated: 'Balsa’s Raft implementation, running in your browser in slow motion.',
@@ -87,7 +94,7 @@ export const liveTexts = {
     recorded: 'A recording of a real cluster.',
   },
 
-  roles: { paused: 'frozen', unobserved: 'unknown', silent: 'unreachable' },
+  roles: { starting: 'starting', paused: 'frozen', unobserved: 'unknown', silent: 'unreachable' },
   tones: { good: 'Healthy', warn: 'Degraded', bad: 'Unavailable', unknown: 'Partly unknown', none: 'Nothing to show yet' },
 
   unseenEntry: 'content not observed',
@@ -100,15 +107,17 @@ export const liveTexts = {
   foldedMark: '···',
   deleted: 'deleted',
 
+  labWrites: ({ variable, first, second, ownKey }) =>
+    `Shortly after its election, a leader writes ${variable} = ${first}. Another leader later replaces that with ${second}. Your writes go to the key “${ownKey}”, which the leaders leave alone.`,
   why: 'Diagnosis',
   withoutLeader: 'Without a leader',
-  inAll: (micros, count, drawn) => count > drawn ? `${span(micros)}; longest ${drawn} shown` : `${span(micros)} in total`,
+  inAll: (length, count, drawn) => count > drawn ? `${length}; longest ${drawn} shown` : `${length} in total`,
   never: 'none observed',
   at: micros => `at ${(micros / 1e6).toFixed(1)} s`,
 
   memberIs: {
-    stopped: 'stopped', silent: 'unreachable', paused: 'frozen', unobserved: 'state unknown', leader: 'leader', follower: 'follower',
-    learner: 'learner', waits: 'follower without a leader', 'pre-candidate': 'pre-candidate', candidate: 'candidate',
+    starting: 'starting', stopped: 'stopped', silent: 'unreachable', paused: 'frozen', unobserved: 'state unknown', leader: 'leader',
+    follower: 'follower', learner: 'learner', waits: 'follower without a leader', 'pre-candidate': 'pre-candidate', candidate: 'candidate',
   },
   member: ({ name, term }, role) => `Member ${name}, ${role}, term ${term}`,
   behind: count => `${count} entries behind`,
@@ -159,6 +168,7 @@ export const liveTexts = {
     empty: () => `This file is empty. ${again}`,
     noRecording: () => `This file is not a recording: it has no recording header. ${again}`,
     otherSchema: (schema, known) => `This recording has schema ${shown(schema)}, but this page reads schema ${known}. Open it with the version of Balsa that wrote it.`,
+    unreadable: () => `This file cannot be read, or its name ends in .gz and it is not a complete gzip file. ${again}`,
     noMembers: max => `This recording does not list 1 to ${max} nodes. ${again}`,
     noJson: line => `Line ${line} of this recording is not a JSON object. ${again}`,
     missing: (line, name) => `Line ${line} of this recording has no ${shown(name)}. ${again}`,

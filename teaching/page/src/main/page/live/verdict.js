@@ -1,5 +1,6 @@
 /* Summarizes the health of a real cluster. It claims only what the observed events support. */
-import { isCut, leaderOf, majorityOf, membersOf, placeOf } from '../model.js';
+import { absenceOf, isCut, leaderOf, majorityOf, membersOf, placeOf } from '../model.js';
+import { durationOf } from './texts-live.js';
 
 /** A smaller lag is just the entries that are in flight. */
 const BEHIND_MIN = 8;
@@ -29,18 +30,23 @@ export function verdictOf(state, outage, { verdicts }) {
   const mayRun = member => runs(member) || member.isUnobserved;
   const reachedBy = ({ id }) => voters.filter(voter => mayRun(voter) && !isCut(state, id, voter.id)).length;
   const leader = leaderOf({ members: members.filter(runs) });
-  if (members.every(member => !member.running && !member.term)) return verdict('none', 'unheard');
+  const starting = members.filter(member => member.isStarting).map(member => member.id);
+  if (members.every(member => !member.running && !member.term)) return verdict('none', starting.length ? 'starting' : 'unheard', starting);
   if (!leader) {
+    const follower = members.find(member => runs(member) && absenceOf(state.members[member.leader] ?? member) === 'silent');
+    if (follower) return verdict('unknown', 'unconfirmed', follower.leader, follower.id);
+    if (!members.some(runs) && members.some(member => absenceOf(member) === 'silent')) return verdict('unknown', 'noAnswer');
     const up = voters.filter(mayRun);
     if (up.length < needed) return verdict('bad', 'down', up.length, needed, voters.length);
     if (up.every(voter => reachedBy(voter) < needed)) return verdict('bad', 'partitioned', needed, voters.length);
     if (unobserved.length) return verdict('bad', 'unobserved', unobserved);
-    return verdict('bad', 'electing', outage && state.micros - outage.from, needed, voters.length);
+    return verdict('bad', 'electing', outage && durationOf(state.micros - outage.from, outage.isBound), needed, voters.length);
   }
   if (reachedBy(leader) < needed) return verdict('bad', 'alone', leader, reachedBy(leader), needed, voters.length);
   if (unobserved.length) return verdict('unknown', 'unobserved', unobserved, leader);
   const missing = members.filter(member => !runs(member) || isCut(state, leader.id, member.id)).map(member => member.id);
-  if (missing.length) return verdict('warn', 'missing', missing, leader, reachedBy(leader) - needed);
+  const areStarting = missing.every(id => starting.includes(id));
+  if (missing.length) return verdict('warn', areStarting ? 'joining' : 'missing', missing, leader, reachedBy(leader) - needed);
   const late = members.filter(member => behindOf(member, leader)).sort((one, other) => one.last - other.last)[0];
   if (late) return verdict('warn', 'late', late.id, behindOf(late, leader), leader);
   const stray = members.find(member => member !== leader && member.leader !== leader.id);

@@ -1,9 +1,10 @@
 /* Replaces the story panel for a real cluster. Shows the members' state, diagnoses and the periods without a leader. */
 import { byId, html, rich } from '../dom.js';
 import { absenceOf, leaderOf, membersOf, placeOf } from '../model.js';
+import { patchChildren } from './patch.js';
 import { TapeView } from './tape-view.js';
 import { Tape } from './tape.js';
-import { liveTexts } from './texts-live.js';
+import { liveTexts, durationOf } from './texts-live.js';
 import { behindOf, runs, verdictOf } from './verdict.js';
 
 /** Playback of an outage starts slightly before it, and the outage stays selected until slightly after it. */
@@ -69,6 +70,8 @@ export class Watch extends TapeView {
 
   draw() {
     this.drawn = undefined;
+    /* The elements of another view have listeners, so they must not be reused. */
+    if (!byId('story').querySelector('.members')) byId('story').replaceChildren();
   }
 
   #playFrom(micros) {
@@ -93,18 +96,18 @@ export class Watch extends TapeView {
     }));
     const members = membersOf(state).map(member => this.#factsOf(member, leaderOf(state), placeOf(state, member.id) !== 'votes'));
     const why = verdict.tone === 'good' ? undefined : this.#whyOf(state);
-    const is = JSON.stringify([verdict, drawn.map(each => ({ ...each, to: Math.floor(each.to / 1e5) })), members, why]);
+    const is = JSON.stringify([verdict, drawn.map(each => ({ ...each, to: Math.floor(each.to / 1e5) })), members, why, this.mayAct]);
     if (is === this.drawn) return;
     this.drawn = is;
-    const place = [...byId('story').querySelectorAll('button')].indexOf(document.activeElement);
-    byId('story').replaceChildren(
+    /* The diagnosis is last, because its changing height would move the buttons. */
+    patchChildren(byId('story'), [
       html('p', { class: `verdict ${verdict.tone}` }, liveTexts.tones[verdict.tone]),
       html('h2', {}, verdict.title),
-      html('p', {}, verdict.text),
-      ...this.#drawWhy(why),
+      html('p', { class: 'finding' }, verdict.text),
+      ...this.#drawMembers(members),
+      html('p', { class: 'note', hidden: !this.mayAct || !this.run.head.ownKey }, this.mayAct ? liveTexts.labWrites(this.run.head) : ''),
       ...this.#drawOutages(drawn, all),
-      ...this.#drawMembers(members));
-    byId('story').querySelectorAll('button')[place]?.focus({ preventScroll: true });
+      ...this.#drawWhy(why)]);
   }
 
   /** Uses the leader's diagnosis, which names the members that delay it, or each member's own if there is no leader. */
@@ -123,12 +126,13 @@ export class Watch extends TapeView {
 
   #drawOutages(drawn, all) {
     const { withoutLeader, inAll, never } = liveTexts;
+    const total = durationOf(all.reduce((sum, each) => sum + lengthOf(each), 0), all.some(each => each.isBound));
     return [
       html('h3', {}, html('b', {}, withoutLeader),
-        html('span', {}, drawn.length ? inAll(all.reduce((sum, each) => sum + lengthOf(each), 0), all.length, drawn.length) : never)),
-      html('ul', { class: 'outages' }, ...drawn.map(({ from, to, why: [key, ...facts], isHere }) => html('li', {}, html('button', {
-        class: isHere ? 'here' : '', onclick: () => this.#playFrom(Math.max(0, from - BEFORE_MICROS)),
-      }, html('b', {}, liveTexts.span(to - from)), html('span', {}, this.run.texts.outages[key](...facts)), html('i', {}, liveTexts.at(from)))))),
+        html('span', {}, drawn.length ? inAll(total, all.length, drawn.length) : never)),
+      html('ul', { class: 'outages' }, ...drawn.map(({ from, to, why: [key, ...facts], isHere, isBound }) => html('li', {}, html('button', {
+        class: isHere ? 'here' : '', value: Math.max(0, from - BEFORE_MICROS), onclick: event => this.#playFrom(Number(event.currentTarget.value)),
+      }, html('b', {}, durationOf(to - from, isBound)), html('span', {}, this.run.texts.outages[key](...facts)), html('i', {}, liveTexts.at(from)))))),
     ];
   }
 
@@ -155,7 +159,7 @@ export class Watch extends TapeView {
     return [
       html('h3', {}, html('b', {}, this.run.texts.members)),
       html('ul', { class: 'members' }, ...inOrder.map(({ id, name, look, sayings, isOrdinary }) => html('li', {}, html('button', {
-        class: isOrdinary ? 'ordinary' : '', onclick: () => this.page.choose(id),
+        class: isOrdinary ? 'ordinary' : '', value: id, onclick: event => this.page.choose(Number(event.currentTarget.value)),
       }, html('b', {}, name), html('span', {}, [liveTexts.memberIs[look], ...sayings].join(', ')))))),
     ];
   }
@@ -165,7 +169,7 @@ export class Watch extends TapeView {
     const isLive = this.source === 'live';
     const { title, text, choose, ways } = isLive ? liveTexts.noLive : liveTexts.noRecording;
     const file = html('input', {
-      type: 'file', accept: '.ndjson', class: 'unseen', onchange: event => this.sources.openFile(event.target.files[0]),
+      type: 'file', accept: '.ndjson,.gz', class: 'unseen', onchange: event => this.sources.openFile(event.target.files[0]),
     });
     byId('story').replaceChildren(
       html('p', { class: 'verdict none' }, liveTexts.tones.none),

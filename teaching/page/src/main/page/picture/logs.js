@@ -99,7 +99,7 @@ export class Logs {
 
   #row(member, columns, moves) {
     const leads = member.running && member.role === 'leader';
-    const role = leads ? texts.roles.leader : member.running || member.isUnobserved || member.facts.isSilent ? '' : texts.roles.stopped;
+    const role = leads ? texts.roles.leader : member.running || member.isStarting || member.isUnobserved || member.facts.isSilent ? '' : texts.roles.stopped;
     const choose = () => this.chooses(member.id);
     const cells = member.isLogUnknown ? [html('td', { class: 'unknown', colspan: columns.length }, liveTexts.unknownLog)] : [
       ...this.#snapshot(member, columns.filter(({ to }) => to <= member.snapshot).length),

@@ -3,6 +3,7 @@ package dev.balsa.cli;
 import dev.balsa.cli.client.EndpointOptions;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.output.Faq;
+import dev.balsa.etcd.client.ClientException;
 import dev.balsa.lab.nodefiles.DirectorySettings;
 import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.lab.page.BuiltPage;
@@ -59,7 +60,7 @@ final class PageCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "PATH",
-      description = "A lab directory, or a recording such as run.ndjson.")
+      description = "A lab directory, or a recording such as run.ndjson or run.ndjson.gz.")
   private @Nullable Path path;
 
   @Mixin private EndpointOptions endpoints;
@@ -77,7 +78,8 @@ final class PageCommand implements Callable<Integer> {
   @Option(
       names = "--write",
       paramLabel = "FILE",
-      description = "Write the page to a new file instead of serving it.")
+      description =
+          "Write the page to a new file instead of serving it, with the recording if one is given.")
   private @Nullable Path file;
 
   @Option(
@@ -90,22 +92,39 @@ final class PageCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     rejectExisting(file);
     rejectExisting(recordingFile);
+    rejectUnusedArguments();
     if (endpoints.areSpecified()) {
       try (ClusterEvents events = follow()) {
         serve(page(), new PageServer.Source.Live(events, null));
       }
-    } else if (file == null && path != null && Files.isDirectory(path)) {
+    } else if (path != null && Files.isDirectory(path)) {
       try (Observation observation = observe(path)) {
         serve(page(), new PageServer.Source.Live(observation.events(), null));
       }
-    } else if (file == null) {
-      PageServer.Source source = path == null ? null : recorded(path);
-      serve(page(), source);
     } else {
-      Files.write(file, page());
-      spec.commandLine().getOut().println("Written: " + file + ". Open it in any browser.");
+      String recording = path == null ? null : recorded(path);
+      if (file == null) {
+        serve(page(), recording == null ? null : new PageServer.Source.Recorded(recording));
+      } else {
+        Files.writeString(
+            file, BuiltPage.withRecording(page(), recording == null ? "" : recording));
+        spec.commandLine().getOut().println("Written: " + file + ". Open it in any browser.");
+      }
     }
     return ExitCode.DONE.number();
+  }
+
+  private void rejectUnusedArguments() {
+    if (endpoints.areSpecified() && path != null) {
+      throw new IllegalArgumentException("specify either PATH or --endpoints, not both");
+    }
+    if (file != null && (endpoints.areSpecified() || (path != null && Files.isDirectory(path)))) {
+      throw new IllegalArgumentException(
+          "--write cannot include running members; give it a recording, such as " + Recording.FILE);
+    }
+    if (recordingFile != null && !endpoints.areSpecified()) {
+      throw new IllegalArgumentException("--record requires --endpoints");
+    }
   }
 
   private static void rejectExisting(@Nullable Path file) {
@@ -137,7 +156,7 @@ final class PageCommand implements Callable<Integer> {
   }
 
   private ClusterEvents follow() throws IOException {
-    ClusterSearch found = ClusterSearch.among(endpoints.addresses(), endpoints::shortTimeoutClient);
+    ClusterSearch found = ClusterSearch.among(endpoints.addresses(), endpoints::memberClient);
     Map<String, String> clusters = new LinkedHashMap<>();
     found.clusters().forEach((port, cluster) -> clusters.put(EndpointOptions.text(port), cluster));
     EndpointOptions.rejectDifferentClusters(clusters);
@@ -146,6 +165,14 @@ final class PageCommand implements Callable<Integer> {
       throw new Failure(ExitCode.UNAVAILABLE, "No member responds:\n" + silent);
     }
     PrintWriter out = spec.commandLine().getOut();
+    try {
+      endpoints.client().close();
+    } catch (ClientException failed) {
+      // A wrong password ends the command, but the page must open on a cluster without a quorum.
+      if (!failed.isTransient()) {
+        throw failed;
+      }
+    }
     if (!silent.isEmpty()) {
       out.println(silent + "\nThese members will be shown as soon as they respond.");
     }
@@ -160,7 +187,8 @@ final class PageCommand implements Callable<Integer> {
       }
     }
     out.println(
-        "Messages appear only for members on this machine that run with" + " --enable-events.");
+        "Messages appear only for members on this machine that run with --enable-events. With"
+            + " authentication, they also need a user with the root role.");
     ClusterEvents events =
         ClusterEvents.follow(found.members(), recordingFile, endpoints::shortTimeoutClient);
     String cluster = found.clusters().values().iterator().next();
@@ -176,7 +204,7 @@ final class PageCommand implements Callable<Integer> {
     }
   }
 
-  private static PageServer.Source recorded(Path file) throws IOException {
+  private static String recorded(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
       throw new Failure(
           ExitCode.USAGE,
@@ -185,7 +213,7 @@ final class PageCommand implements Callable<Integer> {
           null);
     }
     try {
-      return new PageServer.Source.Recorded(Recording.read(file));
+      return Recording.read(file);
     } catch (Recording.RejectedException rejected) {
       throw new Failure(
           ExitCode.USAGE,

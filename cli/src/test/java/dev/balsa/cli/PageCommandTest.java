@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PageCommandTest {
   private static final byte[] PAGE = "<!doctype html>é".getBytes(UTF_8);
@@ -30,6 +32,36 @@ class PageCommandTest {
     } finally {
       System.clearProperty(BuiltPage.FILE_PROPERTY);
     }
+  }
+
+  @Test
+  void writtenPageIncludesTheRecordingAsText() throws IOException {
+    String element = "<script type=\"application/x-ndjson\" id=\"replay\">";
+    Path page = Files.writeString(temp.resolve("finished.html"), element + "</script>");
+    String head = "{\"kind\":\"recording\",\"schema\":1,\"variable\":\"%s/script>\"}";
+    Path recording = Files.writeString(temp.resolve("run.ndjson"), head.formatted("<"));
+    Path copy = temp.resolve("copy.html");
+    System.setProperty(BuiltPage.FILE_PROPERTY, page.toString());
+    try {
+      assertThat(Run.of("page", "--write=" + copy, recording.toString()).code()).isZero();
+      assertThat(copy).hasContent(element + head.formatted("\\u003c") + "</script>");
+    } finally {
+      System.clearProperty(BuiltPage.FILE_PROPERTY);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--write=DIR/new DIR, cannot include running members",
+    "--write=DIR/new --endpoints=127.0.0.1:1, cannot include running members",
+    "--endpoints=127.0.0.1:1 DIR, either PATH or --endpoints",
+    "--record=DIR/new, requires --endpoints"
+  })
+  void rejectsArgumentsThatItWouldIgnore(String arguments, String message) {
+    Run run = Run.of(("page " + arguments.replace("DIR", temp.toString())).split(" "));
+    assertThat(run.code()).isEqualTo(ExitCode.USAGE.number());
+    assertThat(run.err()).contains(message);
+    assertThat(temp).isEmptyDirectory();
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.balsa.cli.output.Failure;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.ClientSettings;
 import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.rpc.AuthenticateRequest;
 import dev.balsa.lab.LabNodeArguments;
 import dev.balsa.lab.nodefiles.DirectorySettings;
 import dev.balsa.lab.nodefiles.Layout;
@@ -22,6 +23,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -128,23 +130,47 @@ public final class EndpointOptions {
   }
 
   /**
-   * Returns a client for one endpoint with a short timeout, so that unresponsive members are
-   * detected quickly.
+   * Returns a client for one endpoint. It logs in only when a request needs it, because a login
+   * needs a quorum.
    */
-  public EtcdClient shortTimeoutClient(InetSocketAddress address) {
-    return new EtcdClient(address, settings(Duration.ofSeconds(2)));
+  public EtcdClient memberClient(InetSocketAddress address) {
+    return memberClient(address, timeout());
   }
 
-  EtcdClient client(List<InetSocketAddress> addresses) {
-    if (user != null && !user.isEmpty() && !user.contains(":")) {
+  /** Like {@link #memberClient}, but detects an unresponsive member quickly. */
+  public EtcdClient shortTimeoutClient(InetSocketAddress address) {
+    return memberClient(address, Duration.ofSeconds(2));
+  }
+
+  private EtcdClient memberClient(InetSocketAddress address, Duration requestTimeout) {
+    AuthenticateRequest login = login();
+    // There is no other endpoint to try, and a first TLS handshake can take seconds.
+    EtcdClient client =
+        new EtcdClient(address, settings(requestTimeout).withConnectTimeout(timeout()));
+    if (login != null) {
+      client.setCredentials(() -> CompletableFuture.completedFuture(login));
+    }
+    return client;
+  }
+
+  private @Nullable AuthenticateRequest login() {
+    if (user == null || user.isEmpty()) {
+      return null;
+    }
+    if (!user.contains(":")) {
       throw new IllegalArgumentException(
           "invalid --user: missing password; expected NAME:PASSWORD");
     }
+    String[] parts = user.split(":", 2);
+    return AuthenticateRequest.newBuilder().setName(parts[0]).setPassword(parts[1]).build();
+  }
+
+  EtcdClient client(List<InetSocketAddress> addresses) {
+    AuthenticateRequest login = login();
     EtcdClient client = new EtcdClient(addresses, settings(timeout()));
-    if (user != null && !user.isEmpty()) {
-      String[] parts = user.split(":", 2);
+    if (login != null) {
       try {
-        client.login(parts[0], parts[1]);
+        client.login(login.getName(), login.getPassword());
       } catch (ClientException failed) {
         client.close();
         throw failed;

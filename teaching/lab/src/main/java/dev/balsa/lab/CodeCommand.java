@@ -36,8 +36,6 @@ final class CodeCommand extends SubmissionCommands.SubmissionCommand {
   private static final String DIRECTORY_DEFAULT = "my-raft";
 
   private static final String REPLAY = "replay.html";
-  private static final String REPLAY_ELEMENT =
-      "<script type=\"application/x-ndjson\" id=\"replay\">";
 
   @Option(
       names = "--dir",
@@ -201,13 +199,8 @@ final class CodeCommand extends SubmissionCommands.SubmissionCommand {
   /** Returns the path of the file, or "" if the page is unavailable, which fails no stage. */
   private String writeReplay(Path file, String replay) throws InterruptedException {
     try {
-      String page =
-          new String(BuiltPage.read(ProcessBuilder.Redirect.INHERIT), StandardCharsets.UTF_8);
-      Files.writeString(
-          file,
-          page.replace(
-              REPLAY_ELEMENT + "</script>",
-              REPLAY_ELEMENT + replay.replace("<", "\\u003c") + "</script>"));
+      byte[] page = BuiltPage.read(ProcessBuilder.Redirect.INHERIT);
+      Files.writeString(file, BuiltPage.withRecording(page, replay));
       return file.toString();
     } catch (IOException failed) {
       err().println("No replay was written to " + file + ": " + failed.getMessage());

@@ -132,7 +132,7 @@ public final class LabCommand implements Callable<Integer> {
     Layout layout = plan.layout("", settings.size());
     Directory.clear(layout);
     try (LabCluster labCluster = LabCluster.create(plan, layout, List.of(), report);
-        PageServer server = labCluster.serve(built)) {
+        PageServer server = labCluster.serve(built, () -> true)) {
       report.print("The page is at " + server.address() + " until you press Ctrl-C.");
       if (!noBrowser) {
         BuiltPage.open(server.address());

@@ -176,7 +176,7 @@ public final class LabNode implements Server.Lifecycle {
               this::reportWrite);
     }
     if (!arguments.supervised) {
-      recorder = new StandbyRecorder(layout, node, assignment.variable());
+      recorder = new StandbyRecorder(layout, node, assignment);
     } else if (isFirstStart) {
       Thread.ofPlatform().name("supervision").daemon().start(this::readCommands);
     }

@@ -10,6 +10,7 @@ import dev.balsa.lab.page.Observation;
 import dev.balsa.lab.page.PageServer;
 import dev.balsa.lab.page.Recording;
 import dev.balsa.lab.process.LabNodes;
+import dev.balsa.lab.transcript.Assignment;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.net.URI;
@@ -29,6 +30,7 @@ class LabPageTest {
 
   @TempDir private Path directory;
 
+  private volatile boolean isFree = true;
   private URI page = URI.create("http://localhost/");
 
   /** Posts an action, as the page's buttons do. */
@@ -58,14 +60,15 @@ class LabPageTest {
     Path recording = directory.resolve(Recording.FILE);
     try (LocalCluster cluster =
             new LabNodes(layout, Launch.java(NodeMain.class), List.of("--no-demo")).cluster();
-        Observation seen = Observation.ofChildren(layout, cluster, "V");
+        Observation seen = Observation.ofChildren(layout, cluster, Assignment.NONE);
         PageServer server =
             new PageServer(
                 new byte[0],
                 0,
-                new PageServer.Source.Live(seen.events(), new LabActions(cluster)))) {
+                new PageServer.Source.Live(seen.events(), new LabActions(cluster, () -> isFree)))) {
       page = server.address();
       assertThat(post("{\"what\":\"start\",\"one\":1},{\"what\":\"start\",\"one\":2}")).isEmpty();
+      awaitLine(recording, "\"starting\"", "\"node\":2");
       // A node reports replication only while it is observed, so this line proves that it is. An
       // earlier write would appear only in the log that the node reports to a new observer.
       awaitLine(recording, "\"AppendEntriesResponse\"", "\"success\":true");
@@ -76,6 +79,16 @@ class LabPageTest {
               post("{\"what\":\"propose\",\"one\":1,\"text\":\"{\\\"V\\\":\\\"soup\\\"}\"}")
                   .isEmpty());
       awaitLine(recording, "\"persist\"", "soup");
+      // WSL2 relays only plain IPv4 sockets, and Linux lists only those in this file.
+      Path sockets = Path.of("/proc/net/tcp");
+      if (Files.exists(sockets)) {
+        assertThat(sockets)
+            .content()
+            .contains(" 0100007F:%04X 00000000:0000 0A".formatted(layout.clientPort(1)));
+      }
+      isFree = false;
+      assertThat(post("{\"what\":\"kill\",\"one\":1}")).contains("the guided lab controls");
+      isFree = true;
       assertThat(post("{\"what\":\"cut\",\"one\":1,\"two\":2}")).isEmpty();
       awaitLine(recording, "\"cut\"", "\"from\":1");
       awaitLine(recording, "\"explained\"", "\"node\":1", "can reach 1 of 2 voters");

@@ -32,7 +32,8 @@ final class LiveTest {
   private static final String KEY = "0123456789abcdefghijklmn";
   private static final String HEAD =
       """
-      {"kind":"recording","schema":1,"build":"test","files":true,"members":[\
+      {"kind":"recording","schema":1,"build":"test","files":true,\
+      "variable":"V","first":"one","second":"two","ownKey":"mine","members":[\
       {"id":1,"address":"a:1"},{"id":2,"address":"a:2"},{"id":3,"address":"a:3"}]}
       """;
 
@@ -151,6 +152,52 @@ final class LiveTest {
         {"kind":"now","nanos":4000000000,"lag":300000000}
         """);
     untilShown("Node 1 cannot commit writes: it reaches 1 node, including itself.");
+  }
+
+  @Test
+  void clickSurvivesTheUpdatesOfAnOutage() throws InterruptedException {
+    lines.add(
+        """
+        {"kind":"stopped","node":1,"nanos":100000000,"why":"killed"}
+        {"kind":"now","nanos":3000000000,"lag":300000000}
+        """);
+    untilShown("Writes have been unavailable");
+    chromium.value("globalThis.pressed = document.querySelector('.members [value=\"3\"]')");
+    lines.add(
+        """
+        {"kind":"facts","node":2,"nanos":69000000000}
+        {"kind":"now","nanos":70000000000,"lag":300000000}
+        """);
+    untilShown("unavailable for 1 min");
+    assertThat(chromium.value("(pressed.click(), pressed.isConnected)")).isEqualTo("true");
+    untilShown("Crash node 3");
+  }
+
+  @Test
+  void startingNodeSaysSoAndCanBeCrashed() throws InterruptedException {
+    lines.add(
+        """
+        {"kind":"stopped","node":2,"nanos":100000000,"why":"killed"}
+        {"kind":"starting","node":2,"nanos":200000000}
+        {"kind":"now","nanos":3000000000,"lag":300000000}
+        """);
+    untilShown("Node 2 is starting");
+    chromium.press("2");
+    untilShown("Crash node 2");
+    lines.add(
+        """
+        {"kind":"stopped","node":2,"nanos":3100000000,"why":"killed"}
+        {"kind":"now","nanos":4000000000,"lag":300000000}
+        """);
+    untilShown("Node 2 is unavailable");
+  }
+
+  @Test
+  void writeUsesTheStudentsOwnKey() throws InterruptedException {
+    untilShown("a leader writes V = one. Another leader later replaces that with two.");
+    requests.take();
+    chromium.value("document.getElementById('ask').click()");
+    assertThat(requests.take()).contains("{\\\"mine\\\":");
   }
 
   /** Returns one minute of events from three nodes, with one write per second. */

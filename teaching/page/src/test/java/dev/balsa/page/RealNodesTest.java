@@ -13,6 +13,7 @@ import dev.balsa.lab.page.Observation;
 import dev.balsa.lab.page.PageServer;
 import dev.balsa.lab.page.Recording;
 import dev.balsa.lab.process.LabNodes;
+import dev.balsa.lab.transcript.Assignment;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.BrowserTest;
 import dev.balsa.testing.Ports;
@@ -111,9 +112,11 @@ final class RealNodesTest {
   void withPageButtons() throws Exception {
     try (LocalCluster cluster =
             new LabNodes(layout, Launch.java(NodeMain.class), List.of()).cluster();
-        Observation observation = Observation.ofChildren(layout, cluster, "VARIABLE");
+        Observation observation = Observation.ofChildren(layout, cluster, Assignment.NONE);
         PageServer server =
-            serve(new PageServer.Source.Live(observation.events(), new LabActions(cluster)))) {
+            serve(
+                new PageServer.Source.Live(
+                    observation.events(), new LabActions(cluster, () -> true)))) {
       cluster.startAll();
       open(server);
       performSteps(node -> press("Crash node", node), node -> press("Restart node", node));
@@ -206,7 +209,10 @@ final class RealNodesTest {
     restart.apply(leader[0]);
     Await.until(
         "the old leader is back",
-        () -> is("balsa.playback.state.members[%d].running".formatted(leader[0])));
+        () ->
+            is(
+                "(node => node.running && !node.isInferred)(balsa.playback.state.members[%d])"
+                    .formatted(leader[0])));
     awaitStep(layout.nodes(), "second");
     String log = "JSON.stringify(balsa.playback.state.members[%d].log)".formatted(leader[0]);
     assertThat(chromium.value(log)).as("the log table of the old leader").contains("first");

@@ -102,6 +102,73 @@ final class RecordedTest {
     assertThat(storyAt(1900)).contains("900 ms in total", "700 msnode 1 stopped responding");
   }
 
+  /** Each step is a poll, half a second after the previous one: member, role, term and leader. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "1 leader 1 1, 2 follower 1 1, 2 pre-candidate 1 0, 1 leader 1 1 | none observed",
+        "2 pre-candidate 1 0, 1 leader 1 1, 3 follower 1 1 | none observed",
+        "1 leader 1 1, 2 leader 2 2, 1 leader 1 1, 2 leader 2 2 | up to 500 ms in total",
+        "1 leader 1 1, 1 follower 1 0, 3 follower 1 1, 3 follower 2 2 | up to 1.5 s in total",
+        "1 leader 1 1, 3 follower 1 1, 2 leader 2 2 | up to 1.0 snode 1 was replaced"
+      })
+  void pollsShowOnlyBoundsOfRealOutages(String polls, String outages) throws InterruptedException {
+    StringBuilder recording = new StringBuilder(HEAD);
+    long nanos = 0;
+    for (String poll : polls.split(", ", -1)) {
+      nanos += 500_000_000;
+      recording.append(
+          """
+          {"kind":"state","polled":true,"nanos":%d,"running":true,"commit":1,"durable":1,"last":1,\
+          """
+              .formatted(nanos));
+      recording.append(
+          "\"node\":%s,\"role\":\"%s\",\"term\":%s,\"leader\":%s}\n"
+              .formatted((Object[]) poll.split(" ", -1)));
+    }
+    show(recording.toString());
+    assertThat(storyAt(9000)).contains(outages);
+  }
+
+  @Test
+  void leaderThatOnlyThePageCannotReachIsNotCalledAbsent() throws InterruptedException {
+    show(RUN + "{\"kind\":\"stopped\",\"node\":2,\"nanos\":7100000000,\"why\":\"silent\"}\n");
+    assertThat(storyAt(2100)).contains("cannot reach node 2, but node 3 still follows it");
+  }
+
+  @Test
+  void lastLineMayBeCutAnywhere() throws InterruptedException {
+    String last = "{\"kind\":\"stopped\",\"node\":3,\"nanos\":7100000000}";
+    for (int length = 1; length < last.length(); length++) {
+      assertThat(
+              chromium.value(
+                  "balsa.sources.load(`"
+                      + RUN.replace("\\", "\\\\")
+                      + last.substring(0, length)
+                      + "`)"))
+          .isEmpty();
+    }
+    show(RUN + last.substring(0, 9) + "\n" + last);
+    assertThat(text("notice")).contains("is not a JSON object");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 0, Node 2 is the leader",
+    "0, 9, not a complete gzip file",
+    "67108864, 0, larger than 64 MiB"
+  })
+  void opensCompressedFile(int padding, int cut, String shown) throws InterruptedException {
+    chromium.value(
+        """
+        new Response(new Blob([`%s`, new Uint8Array(%d)]).stream().pipeThrough(new CompressionStream('gzip'))).blob()
+          .then(whole => balsa.sources.openFile(new File([whole.slice(0, whole.size - %d)], 'run.ndjson.gz')))\
+        """
+            .formatted(RUN.replace("\\", "\\\\"), padding, cut));
+    assertThat(storyAt(1900) + text("notice")).contains(shown);
+  }
+
   @Test
   void infersLeaderFromFollowers() throws InterruptedException {
     show(

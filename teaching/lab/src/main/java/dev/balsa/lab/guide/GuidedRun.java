@@ -107,6 +107,9 @@ public final class GuidedRun {
       position++;
     }
     boolean free = position == scenes.size() - 1;
+    if (free) {
+      page.allowActions();
+    }
     if (key == 'o') {
       page.open();
     } else if (free) {

@@ -12,6 +12,7 @@ final class PageOpener implements AutoCloseable {
   private @Nullable Thread opening;
   private volatile @Nullable PageServer server;
   private volatile @Nullable String status;
+  private volatile boolean isFree;
 
   PageOpener(LabCluster labCluster) {
     this.labCluster = labCluster;
@@ -28,9 +29,15 @@ final class PageOpener implements AutoCloseable {
     }
   }
 
+  /** Lets the page's buttons act on the nodes, which the guided steps need for themselves. */
+  void allowActions() {
+    isFree = true;
+  }
+
   private void serve() {
     try {
-      PageServer fresh = labCluster.serve(BuiltPage.read(ProcessBuilder.Redirect.DISCARD));
+      PageServer fresh =
+          labCluster.serve(BuiltPage.read(ProcessBuilder.Redirect.DISCARD), () -> isFree);
       server = fresh;
       status = "The page is at " + fresh.address();
       BuiltPage.open(fresh.address());

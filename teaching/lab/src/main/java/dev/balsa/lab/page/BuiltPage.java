@@ -2,6 +2,7 @@ package dev.balsa.lab.page;
 
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +20,8 @@ public final class BuiltPage {
   private static final String LAUNCHER_PROPERTY = "balsa.launcher";
 
   private static final String WSL_DISTRIBUTION = "WSL_DISTRO_NAME";
+  private static final String RECORDING_ELEMENT =
+      "<script type=\"application/x-ndjson\" id=\"replay\">";
 
   private BuiltPage() {}
 
@@ -59,37 +62,64 @@ public final class BuiltPage {
     }
   }
 
+  /** Returns a copy of the page that shows a recording when it is opened. */
+  public static String withRecording(byte[] page, String recording) {
+    String text = recording.replace("<", "\\u003c");
+    return new String(page, StandardCharsets.UTF_8)
+        .replace(RECORDING_ELEMENT + "</script>", RECORDING_ELEMENT + text + "</script>");
+  }
+
   /**
    * Opens a URL in the browser. Does nothing if there is no browser, so callers should also print
    * the URL.
    */
   public static void open(URI address) {
-    List<String> command = openCommand(address, System.getProperty("os.name"), System.getenv());
-    if (command.isEmpty()) {
-      return;
-    }
     try {
-      new ProcessBuilder(command)
-          .redirectErrorStream(true)
-          .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-          .start();
-    } catch (IOException noSuchProgram) {
+      List<String> command =
+          openCommand(
+              address,
+              System.getProperty("os.name"),
+              System.getenv(),
+              Path.of(System.getProperty("user.home")));
+      if (!command.isEmpty()) {
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .start();
+      }
+    } catch (IOException noBrowser) {
       return;
     }
   }
 
-  static List<String> openCommand(URI address, String system, Map<String, String> environment) {
-    String url = address.toString();
-    // WSL2 also sets DISPLAY, but its browser is that of Windows.
+  static List<String> openCommand(
+      URI address, String system, Map<String, String> environment, Path home) throws IOException {
+    // WSL2 also sets DISPLAY, but its browser is that of Windows, which hides other users'
+    // commands.
     if (system.startsWith("Windows") || environment.containsKey(WSL_DISTRIBUTION)) {
-      return List.of("rundll32.exe", "url.dll,FileProtocolHandler", url);
+      return List.of("rundll32.exe", "url.dll,FileProtocolHandler", address.toString());
     }
     if (system.startsWith("Mac")) {
-      return List.of("open", url);
+      return List.of("open", withoutKey(address, home));
     }
     boolean hasScreen =
         environment.containsKey("DISPLAY") || environment.containsKey("WAYLAND_DISPLAY");
-    return hasScreen ? List.of("xdg-open", url) : List.of();
+    return hasScreen ? List.of("xdg-open", withoutKey(address, home)) : List.of();
+  }
+
+  /**
+   * Every user can read a browser's command line, so a URL with a key goes into a file that only
+   * its owner can read. A browser in a snap reads neither hidden nor temporary directories.
+   */
+  private static String withoutKey(URI address, Path home) throws IOException {
+    if (address.getFragment() == null) {
+      return address.toString();
+    }
+    Path file = Files.createTempFile(home, "balsa-page-", ".html");
+    file.toFile().deleteOnExit();
+    Files.writeString(
+        file, "<!doctype html><meta http-equiv=\"refresh\" content=\"0;url=" + address + "\">\n");
+    return file.toString();
   }
 
   /**

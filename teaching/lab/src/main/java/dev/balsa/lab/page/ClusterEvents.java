@@ -5,11 +5,12 @@ import dev.balsa.etcd.admin.EventsResponse;
 import dev.balsa.etcd.admin.ExplainRequest;
 import dev.balsa.etcd.admin.MemberStatus;
 import dev.balsa.etcd.admin.MemberStatusRequest;
-import dev.balsa.etcd.admin.MembersRequest;
-import dev.balsa.etcd.admin.Membership;
 import dev.balsa.etcd.client.AdminRpc;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.rpc.StatusRequest;
+import dev.balsa.lab.transcript.Assignment;
 import dev.balsa.log.directory.MemberId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -47,6 +48,9 @@ public final class ClusterEvents implements AutoCloseable {
   /** A member on a busy machine may respond late, but it is running as long as it sends events. */
   private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /** After this time, the peers of a member that has stopped have noticed it too. */
+  private static final long INFERRED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private final Function<InetSocketAddress, EtcdClient> newClient;
   private final Map<InetSocketAddress, EtcdClient> clients = new HashMap<>();
   private final List<ObservedMember> initialMembers;
@@ -65,6 +69,7 @@ public final class ClusterEvents implements AutoCloseable {
 
   private final Set<Long> stopped = ConcurrentHashMap.newKeySet();
   private final Map<Long, Long> heardNanos = new ConcurrentHashMap<>();
+  private final Map<Long, Long> failingSinceNanos = new ConcurrentHashMap<>();
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
   private final AtomicBoolean closing = new AtomicBoolean();
   private final List<String> lines = new ArrayList<>();
@@ -76,17 +81,17 @@ public final class ClusterEvents implements AutoCloseable {
   /**
    * Opens the recording, but contacts no member until {@link #start} is called.
    *
-   * @param variable the key that a lab's leaders write, or null outside the lab
+   * @param lab what a lab's leaders write, or null outside the lab
    */
   ClusterEvents(
-      @Nullable String variable,
+      @Nullable Assignment lab,
       List<ObservedMember> members,
       @Nullable Path file,
       int linesKept,
       Function<InetSocketAddress, EtcdClient> clients)
       throws IOException {
     this.initialMembers = List.copyOf(members);
-    this.head = Recording.head(variable, members, numbers);
+    this.head = Recording.head(lab, members, numbers);
     this.linesKept = linesKept;
     this.newClient = clients;
     this.membership = new MembershipEvents(members, numbers);
@@ -111,8 +116,17 @@ public final class ClusterEvents implements AutoCloseable {
       Function<InetSocketAddress, EtcdClient> clients)
       throws IOException {
     ClusterEvents events = new ClusterEvents(null, members, file, LINES_KEPT, clients);
+    events.skipHistory();
     events.start(true);
     return events;
+  }
+
+  /**
+   * Begins at the present. What members retain of the past lacks their stops, and all that preceded
+   * their last start, so it would show outages that did not happen.
+   */
+  void skipHistory() {
+    merger.skipUntil(System.nanoTime());
   }
 
   /**
@@ -216,6 +230,8 @@ public final class ClusterEvents implements AutoCloseable {
     } catch (ClientException | JacksonException unreachable) {
       // The status poll reports the failure.
       return;
+    } finally {
+      merger.streamEnded(member);
     }
   }
 
@@ -224,49 +240,74 @@ public final class ClusterEvents implements AutoCloseable {
       MemberStatus status = status(port);
       statuses.put(member, status);
       stopped.remove(member);
-      if (!merger.reportsState(member)) {
+      failingSinceNanos.remove(member);
+      boolean isPolled = merger.fallBackToPolls(member);
+      if (isPolled) {
         add("state", member, StatusLines.state(status));
       }
       add("facts", member, StatusLines.facts(status, merger.shiftNanos(member)));
       List<String> diagnosis =
           client(port).call(AdminRpc.EXPLAIN, ExplainRequest.getDefaultInstance()).getLinesList();
-      add(
-          "explained",
-          member,
-          StatusLines.explained(diagnosis.stream().map(membership::withNames).toList()));
+      add("explained", member, StatusLines.explained(diagnosis));
+      if (isPolled) {
+        renewLogin(port);
+      }
     } catch (ClientException unreachable) {
       statuses.remove(member);
-      Long heard = heardNanos.get(member);
-      boolean isSilent = heard == null || System.nanoTime() - heard > SILENT_NANOS;
-      if (isSilent && reportsSilence && !stopped.contains(member)) {
-        stopped(member, "silent");
+      if (reportsSilence) {
+        reportSilence(member);
       }
     }
   }
 
   /**
-   * Uses the view of one member, preferably the leader, so that stale views cannot contradict it.
+   * The event stream needs a token, which the client obtains only for a unary call that needs it.
    */
-  private void pollMembership() {
-    Optional<MemberStatus> best =
-        statuses.values().stream()
-            .max(
-                Comparator.comparingLong(MemberStatus::getTerm)
-                    .thenComparing(status -> status.getRole().equals("leader"))
-                    .thenComparingLong(MemberStatus::getCommitIndex));
-    InetSocketAddress port =
-        best.map(status -> polled.get(MemberId.number(status.getMember()))).orElse(null);
-    if (port != null) {
-      try {
-        EtcdClient client = client(port);
-        Membership current = client.call(AdminRpc.MEMBERS, MembersRequest.getDefaultInstance());
-        membership
-            .update(ClusterSearch.members(client, current, Map.of()), System.nanoTime())
-            .ifPresent(fields -> add("members", 0, fields));
-      } catch (ClientException unreachable) {
-        best = Optional.empty();
-      }
+  private void renewLogin(InetSocketAddress port) {
+    try {
+      client(port).call(Rpc.STATUS, StatusRequest.getDefaultInstance());
+    } catch (ClientException noLogin) {
+      // The polls work without one.
+      return;
     }
+  }
+
+  /** A member that only this observer cannot reach is shown as its peers report it. */
+  private void reportSilence(long member) {
+    long nowNanos = System.nanoTime();
+    Long heard = heardNanos.get(member);
+    if (heard != null && nowNanos - heard <= SILENT_NANOS) {
+      return;
+    }
+    long failingNanos = nowNanos - failingSinceNanos.computeIfAbsent(member, _ -> nowNanos);
+    Optional<ObjectNode> inferred =
+        bestStatus()
+            .flatMap(status -> StatusLines.inferred(status, member))
+            .filter(state -> failingNanos > INFERRED_NANOS && state.path("running").asBoolean());
+    if (inferred.isPresent()) {
+      stopped.remove(member);
+      add("state", member, inferred.get());
+    } else if (!stopped.contains(member)) {
+      stopped(member, "silent");
+    }
+  }
+
+  /**
+   * Returns the view of one member, preferably the leader, so that stale views cannot contradict
+   * it.
+   */
+  private Optional<MemberStatus> bestStatus() {
+    return statuses.values().stream()
+        .max(
+            Comparator.comparingLong(MemberStatus::getTerm)
+                .thenComparing(status -> status.getRole().equals("leader"))
+                .thenComparingLong(MemberStatus::getCommitIndex));
+  }
+
+  private void pollMembership() {
+    Optional<MemberStatus> best = bestStatus();
+    best.flatMap(status -> membership.update(status.getMembers(), System.nanoTime()))
+        .ifPresent(fields -> add("members", 0, fields));
     for (long member : membership.ids()) {
       if (!polled.containsKey(member)) {
         best.flatMap(status -> StatusLines.inferred(status, member))

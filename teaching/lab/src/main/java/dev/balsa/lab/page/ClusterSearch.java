@@ -6,9 +6,7 @@ import dev.balsa.etcd.admin.Membership;
 import dev.balsa.etcd.client.AdminRpc;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
-import dev.balsa.etcd.client.Rpc;
-import dev.balsa.etcd.rpc.Member;
-import dev.balsa.etcd.rpc.MemberListRequest;
+import dev.balsa.lab.submission.Printable;
 import dev.balsa.log.directory.MemberId;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -20,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * The result of discovering the clusters at a set of client addresses.
@@ -34,6 +31,9 @@ public record ClusterSearch(
     List<ObservedMember> members,
     Map<InetSocketAddress, String> clusters,
     Map<InetSocketAddress, String> unreachable) {
+  /** Nine names and addresses must fit on one line of a recording. */
+  private static final int NAME_LENGTH_MAX = 100;
+
   /**
    * Queries all addresses concurrently.
    *
@@ -52,7 +52,6 @@ public record ClusterSearch(
     Map<InetSocketAddress, String> silent = new LinkedHashMap<>();
     Map<Long, InetSocketAddress> clientAddresses = new HashMap<>();
     Membership newest = Membership.newBuilder().setIndex(-1).build();
-    InetSocketAddress source = null;
     for (Map.Entry<InetSocketAddress, CompletableFuture<MemberStatus>> each : requests.entrySet()) {
       InetSocketAddress port = each.getKey();
       if (each.getValue().isCompletedExceptionally()) {
@@ -68,43 +67,27 @@ public record ClusterSearch(
       if (status.getMembers().getIndex() > newest.getIndex()
           && status.getMembers().getMembersCount() > 0) {
         newest = status.getMembers();
-        source = port;
       }
     }
-    if (source == null) {
-      return new ClusterSearch(List.of(), clusters, silent);
-    }
-    try (EtcdClient client = clients.apply(source)) {
-      return new ClusterSearch(members(client, newest, clientAddresses), clusters, silent);
-    }
+    return new ClusterSearch(members(newest, clientAddresses), clusters, silent);
   }
 
   /**
    * Adds their names to a list of members. A member without a name, for example one that has not
-   * started yet, is shown by its ID: in hexadecimal, as by etcdctl, if etcd's API generated it.
+   * started yet, is shown by its ID: as by etcdctl, unless that is just its number.
    *
    * @param clientAddresses the known client addresses by member ID
    */
   static List<ObservedMember> members(
-      EtcdClient client, Membership list, Map<Long, InetSocketAddress> clientAddresses) {
-    Map<Long, String> names;
-    try {
-      names =
-          client
-              .call(Rpc.MEMBER_LIST, MemberListRequest.getDefaultInstance())
-              .getMembersList()
-              .stream()
-              .collect(Collectors.toMap(Member::getID, Member::getName));
-    } catch (ClientException unavailable) {
-      names = Map.of();
-    }
+      Membership list, Map<Long, InetSocketAddress> clientAddresses) {
     // While a data directory is being replaced, its old and new ID have the same number.
     Map<Long, ObservedMember> members = new TreeMap<>();
     for (Membership.Member row : list.getMembersList()) {
       long id = MemberId.number(row.getId());
-      String name = names.getOrDefault(row.getId(), "");
+      boolean isNumbered = row.getEtcdId().equals(Long.toHexString(row.getId()));
+      String name = Printable.of(row.getEtcdName(), NAME_LENGTH_MAX);
       if (name.isEmpty()) {
-        name = Long.toString(id);
+        name = isNumbered ? Long.toString(id) : row.getEtcdId();
       }
       boolean isLearner = row.getKind().equals("learner") || row.getKind().equals("catching-up");
       members.put(

@@ -29,6 +29,9 @@ public final class EventMerger {
   /** The maximum age of buffered events; older ones are skipped. */
   static final long HISTORY_NANOS = TimeUnit.MINUTES.toNanos(10);
 
+  /** An event that is reported later than this is dropped, because it would be shown too late. */
+  static final long LATE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
   /** The maximum number of lines per second and member for high-volume events. */
   static final int LINES_PER_SECOND_MAX = 2_000;
 
@@ -80,6 +83,17 @@ public final class EventMerger {
   /** Members truncate longer message texts, and the length of the first word varies. */
   private static final int PAIR_LENGTH_MAX = 900;
 
+  private enum Phase {
+    /** The member offers no stream, so nothing is known of the messages that it receives. */
+    ABSENT,
+    /** The stream has not reported the member's state yet. */
+    OPENED,
+    /** The stream reports the member's state once per second. */
+    REPORTING,
+    /** The stream has ended, presumably with its member. */
+    ENDED
+  }
+
   /** The state of one member's event stream. */
   private static final class Stream {
     private long latestNanos = Long.MIN_VALUE;
@@ -88,8 +102,7 @@ public final class EventMerger {
     private long dropped;
     private long second;
     private int inSecond;
-    private boolean reportsState;
-    private boolean begun;
+    private Phase phase = Phase.ABSENT;
     private ObjectNode state = Recording.JSON.createObjectNode();
     private long stateNanos;
   }
@@ -113,7 +126,7 @@ public final class EventMerger {
     this.numbers = numbers;
   }
 
-  /** Skips the events up to a time, because the recording already contains them. */
+  /** Skips the members' events up to a time. */
   synchronized void skipUntil(long nanos) {
     skippedUntilNanos = nanos;
   }
@@ -124,9 +137,17 @@ public final class EventMerger {
    */
   synchronized void streamStarted(long member) {
     Stream stream = stream(member);
-    stream.begun = true;
+    stream.phase = Phase.OPENED;
     stream.state = Recording.JSON.createObjectNode();
     stream.deliveredUntilNanos = stream.latestNanos;
+  }
+
+  /** Called when a member's stream has ended or could not be opened. */
+  synchronized void streamEnded(long member) {
+    Stream stream = stream(member);
+    if (stream.phase != Phase.ABSENT) {
+      stream.phase = Phase.ENDED;
+    }
   }
 
   private Stream stream(long member) {
@@ -166,7 +187,9 @@ public final class EventMerger {
     if (nanos < nowNanos - HISTORY_NANOS || nanos <= skippedUntilNanos) {
       return;
     }
-    if (!RARE.contains(kind) && exceedsRateLimit(stream, nanos)) {
+    // A start long precedes the member's port on a slow machine, and is still news.
+    boolean isLate = nanos + LATE_NANOS_MAX < releasedNanos && !kind.equals("started");
+    if (isLate || (!RARE.contains(kind) && exceedsRateLimit(stream, nanos))) {
       stream.dropped++;
       return;
     }
@@ -183,7 +206,7 @@ public final class EventMerger {
     }
     ObjectNode fields = fields(json, names);
     if (kind.equals("state")) {
-      stream.reportsState = true;
+      stream.phase = Phase.REPORTING;
       // A reader that connects after a restart has missed the writes that produced these entries.
       if (!json.path("entries").isEmpty()) {
         add("log", member, fields(json, List.of("entries")), nanos);
@@ -299,7 +322,7 @@ public final class EventMerger {
       return line.json(Map.of("arrives", Math.max(line.nanos(), arrival.nanos())), numbers);
     }
     long to = line.fields().path("to").asLong();
-    if (!stream(to).begun) {
+    if (stream(to).phase == Phase.ABSENT) {
       return line.json(Map.of(), numbers);
     }
     ObjectNode fields = line.fields().deepCopy().put("why", "unseen");
@@ -324,9 +347,16 @@ public final class EventMerger {
     }
   }
 
-  /** Returns whether the member's own stream reports its state once per second. */
-  synchronized boolean reportsState(long member) {
-    return stream(member).reportsState;
+  /**
+   * Called when a member has answered a poll. Returns whether its state must be taken from that
+   * answer, as after a restart without events.
+   */
+  synchronized boolean fallBackToPolls(long member) {
+    Stream stream = stream(member);
+    if (stream.phase == Phase.ENDED) {
+      stream.phase = Phase.ABSENT;
+    }
+    return stream.phase != Phase.REPORTING;
   }
 
   /**

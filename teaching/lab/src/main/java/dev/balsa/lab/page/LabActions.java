@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -23,10 +24,16 @@ public final class LabActions {
   private static final int ACTIONS_MAX = 100;
 
   private final LocalCluster cluster;
+  private final BooleanSupplier isFree;
 
-  /** Creates the actions for the nodes of a cluster. */
-  public LabActions(LocalCluster cluster) {
+  /**
+   * Creates the actions for the nodes of a cluster.
+   *
+   * @param isFree whether no script is using the nodes; until then, every action fails
+   */
+  public LabActions(LocalCluster cluster, BooleanSupplier isFree) {
     this.cluster = cluster;
+    this.isFree = isFree;
   }
 
   /**
@@ -38,6 +45,10 @@ public final class LabActions {
    * @throws IllegalArgumentException if an action or node is unknown
    */
   void act(JsonNode actions) throws IOException {
+    if (!isFree.getAsBoolean()) {
+      throw new IOException(
+          "the guided lab controls the nodes until its last step in the terminal");
+    }
     if (!actions.isArray()) {
       throw new IllegalArgumentException("expected an array of actions");
     }

@@ -40,7 +40,7 @@ public final class Observation implements AutoCloseable {
 
   private Observation(
       Layout layout,
-      String variable,
+      Assignment assignment,
       @Nullable LocalCluster cluster,
       @Nullable FileChannel lock,
       int linesKept)
@@ -55,13 +55,16 @@ public final class Observation implements AutoCloseable {
             .toList();
     this.events =
         new ClusterEvents(
-            variable,
+            assignment,
             members,
             lock == null ? null : layout.directory().resolve(Recording.FILE),
             linesKept,
             port -> new EtcdClient(port, TIMEOUTS));
     this.processes = new ProcessEvents(layout, cluster, events);
     this.files = new FileEvents(layout, (node, change) -> events.add("file", node, change));
+    if (lock == null) {
+      events.skipHistory();
+    }
     // The exits of children are known exactly, so a slow child must not count as stopped.
     events.start(cluster == null);
     if (cluster != null) {
@@ -73,16 +76,16 @@ public final class Observation implements AutoCloseable {
   /**
    * Observes and records nodes that are children of this process.
    *
-   * @param variable the key that the leaders write
+   * @param assignment what the leaders write
    */
-  public static Observation ofChildren(Layout layout, LocalCluster cluster, String variable)
+  public static Observation ofChildren(Layout layout, LocalCluster cluster, Assignment assignment)
       throws IOException {
-    return recording(layout, variable, cluster, ClusterEvents.LINES_KEPT);
+    return recording(layout, assignment, cluster, ClusterEvents.LINES_KEPT);
   }
 
   /** Observes manually started nodes without modifying their directory. */
   public static Observation readOnly(Layout layout) throws IOException {
-    return new Observation(layout, Assignment.VARIABLE, null, null, ClusterEvents.LINES_KEPT);
+    return new Observation(layout, Assignment.NONE, null, null, ClusterEvents.LINES_KEPT);
   }
 
   /**
@@ -91,14 +94,14 @@ public final class Observation implements AutoCloseable {
    * @throws IOException if the thread is interrupted, or the recording cannot be opened
    */
   static Observation recording(
-      Layout layout, String variable, @Nullable LocalCluster cluster, int linesKept)
+      Layout layout, Assignment assignment, @Nullable LocalCluster cluster, int linesKept)
       throws IOException {
     FileChannel lock =
         FileChannel.open(
             layout.hidden(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
       lock.lock();
-      return new Observation(layout, variable, cluster, lock, linesKept);
+      return new Observation(layout, assignment, cluster, lock, linesKept);
     } catch (IOException | RuntimeException e) {
       lock.close();
       throw e;

@@ -75,7 +75,9 @@ final class ProcessEvents {
   }
 
   private void poll(long node, ChildProcess process, Set<Long> unreachable, Set<Link> links) {
-    children.put(node, process);
+    if (children.put(node, process) == null) {
+      events.add("starting", node, Recording.JSON.createObjectNode());
+    }
     startedManually.remove(node);
     boolean isPaused = process.isPaused();
     if (isPaused ? paused.add(node) : paused.remove(node)) {

@@ -1,6 +1,9 @@
 package dev.balsa.lab.page;
 
 import dev.balsa.core.json.JsonWriter;
+import dev.balsa.lab.submission.Printable;
+import dev.balsa.lab.transcript.Assignment;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadConstraints;
@@ -40,24 +45,28 @@ public final class Recording {
               .build());
 
   private static final int SCHEMA = 1;
+  private static final int VALUE_LENGTH_MAX = 100;
 
   private Recording() {}
 
   /**
    * Returns the first line, without its terminator.
    *
-   * @param variable the key that a lab's leaders write, or null outside the lab
+   * @param lab what a lab's leaders write, or null outside the lab
    */
-  static String head(@Nullable String variable, List<ObservedMember> members, NodeNumbers numbers) {
+  static String head(@Nullable Assignment lab, List<ObservedMember> members, NodeNumbers numbers) {
     String build = Recording.class.getPackage().getImplementationVersion();
     JsonWriter head =
         new JsonWriter()
             .text("kind", "recording")
             .number("schema", SCHEMA)
             .text("build", build == null ? "unknown" : build)
-            .bool("files", variable != null);
-    if (variable != null) {
-      head.text("variable", variable);
+            .bool("files", lab != null);
+    if (lab != null) {
+      head.text("variable", lab.variable())
+          .text("first", Printable.of(lab.first(), VALUE_LENGTH_MAX))
+          .text("second", Printable.of(lab.second(), VALUE_LENGTH_MAX))
+          .text("ownKey", lab.ownKey());
     }
     return head.json("members", members(members, numbers)).end();
   }
@@ -76,15 +85,18 @@ public final class Recording {
   }
 
   /**
-   * Reads an untrusted recording. Only the header and the limits are checked here; the page
-   * validates each line.
+   * Reads an untrusted recording, which is compressed if its name ends in {@code .gz}. Only the
+   * header and the limits are checked here; the page validates each line.
    *
    * @throws RejectedException if the file is not a recording or exceeds a limit
    */
   public static String read(Path file) throws IOException, RejectedException {
     byte[] bytes;
-    try (InputStream in = Files.newInputStream(file)) {
+    try (InputStream stored = Files.newInputStream(file);
+        InputStream in = file.toString().endsWith(".gz") ? new GZIPInputStream(stored) : stored) {
       bytes = in.readNBytes((int) BYTES_MAX + 1);
+    } catch (ZipException | EOFException damaged) {
+      throw new RejectedException("its name ends in .gz, but it is not a complete gzip file");
     }
     if (bytes.length > BYTES_MAX) {
       throw new RejectedException("it is larger than " + (BYTES_MAX >> 20) + " MiB");

@@ -1,6 +1,7 @@
 package dev.balsa.lab.page;
 
 import dev.balsa.lab.nodefiles.Layout;
+import dev.balsa.lab.transcript.Assignment;
 import dev.balsa.log.Daemons;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -20,17 +21,20 @@ public final class StandbyRecorder implements AutoCloseable {
    * Starts waiting for the lock in the background.
    *
    * @param node the node that runs in this process
-   * @param variable the key that the leaders write
+   * @param assignment what the leaders write
    */
-  public StandbyRecorder(Layout layout, long node, String variable) {
+  public StandbyRecorder(Layout layout, long node, Assignment assignment) {
     this.node = node;
     this.thread =
-        Thread.ofPlatform().name("standby recorder").daemon().start(() -> record(layout, variable));
+        Thread.ofPlatform()
+            .name("standby recorder")
+            .daemon()
+            .start(() -> record(layout, assignment));
   }
 
-  private void record(Layout layout, String variable) {
+  private void record(Layout layout, Assignment assignment) {
     try {
-      observation = Observation.recording(layout, variable, null, 0);
+      observation = Observation.recording(layout, assignment, null, 0);
     } catch (IOException e) {
       if (!closed) {
         System.err.println("Node " + node + " cannot write " + Recording.FILE + ": " + e);

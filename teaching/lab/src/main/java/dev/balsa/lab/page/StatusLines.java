@@ -31,6 +31,7 @@ final class StatusLines {
       boolean running, String role, MemberStatus from, long commit, long durable, long last) {
     return Recording.JSON
         .createObjectNode()
+        .put("polled", true)
         .put("running", running)
         .put("role", role)
         .put("term", from.getTerm())

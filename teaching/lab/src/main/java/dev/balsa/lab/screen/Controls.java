@@ -107,7 +107,7 @@ public final class Controls {
       return;
     }
     writes++;
-    String key = labCluster.plan().variable();
+    String key = labCluster.plan().assignment().ownKey();
     String value = "value" + writes;
     String request = "Write " + key + " = " + value + " through node " + node + ": ";
     message = request + "waiting for a response";

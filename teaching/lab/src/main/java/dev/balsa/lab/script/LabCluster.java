@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +63,7 @@ public final class LabCluster implements AutoCloseable {
     this.layout = layout;
     this.plan = plan;
     this.cluster = cluster;
-    this.observation = Observation.ofChildren(layout, cluster, plan.variable());
+    this.observation = Observation.ofChildren(layout, cluster, plan.assignment());
     this.report = report;
   }
 
@@ -86,9 +87,10 @@ public final class LabCluster implements AutoCloseable {
    * Serves a live page that shows the nodes and can inject faults.
    *
    * @param page the built page
+   * @param isFree whether no script is using the nodes; called on the server's threads
    */
-  public PageServer serve(byte[] page) throws IOException {
-    LabActions actions = new LabActions(cluster);
+  public PageServer serve(byte[] page, BooleanSupplier isFree) throws IOException {
+    LabActions actions = new LabActions(cluster, isFree);
     return new PageServer(page, 0, new PageServer.Source.Live(observation.events(), actions));
   }
 

@@ -1,6 +1,7 @@
 package dev.balsa.lab.script;
 
 import dev.balsa.lab.nodefiles.Layout;
+import dev.balsa.lab.transcript.Assignment;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -48,6 +49,11 @@ public record RunPlan(
    */
   public Layout layout(String inside, int size) {
     return new Layout(inside.isEmpty() ? directory : directory.resolve(inside), size, basePort);
+  }
+
+  /** Returns what the leaders write. */
+  public Assignment assignment() {
+    return Assignment.NONE.with(variable, first, second);
   }
 
   /** Returns the command-line options for a node of this run. */

@@ -49,6 +49,14 @@ public record Assignment(String srn, String variable, String first, String secon
         newSecond == null ? second : newSecond);
   }
 
+  /**
+   * Returns the key that the page's and the terminal's write buttons use. It is never {@link
+   * #variable}, whose value tells a new leader what to write.
+   */
+  public String ownKey() {
+    return variable.equals("mine") ? "yours" : "mine";
+  }
+
   private static String suffix(String srn, int which) {
     byte[] hash =
         Sha256.newDigest()

@@ -6,11 +6,10 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.google.protobuf.TextFormat;
 import dev.balsa.etcd.admin.Explanation;
 import dev.balsa.etcd.admin.MemberStatus;
+import dev.balsa.etcd.admin.Membership;
 import dev.balsa.etcd.client.AdminRpc;
 import dev.balsa.etcd.client.ClientSettings;
 import dev.balsa.etcd.client.EtcdClient;
-import dev.balsa.etcd.client.Rpc;
-import dev.balsa.etcd.rpc.MemberListResponse;
 import dev.balsa.lab.FakeMember;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
@@ -35,10 +34,10 @@ class ClusterSearchTest {
       followers{member:2 match_index:9 heard_millis:20}
       followers{member:3 match_index:4 heard_millis:60000}
       members{
-        members{id:1 address:'a:1' kind:'voter'}
-        members{id:2 address:'a:2' kind:'voter'}
-        members{id:3 address:'a:3' kind:'voter'}
-        members{id:1073741824 address:'a:4' kind:'learner'}
+        members{id:1 etcd_id:'a1' etcd_name:'infra1' address:'a:1' kind:'voter'}
+        members{id:2 etcd_id:'2' address:'a:2' kind:'voter'}
+        members{id:3 etcd_id:'3' address:'a:3' kind:'voter'}
+        members{id:1073741824 etcd_id:'9bd7' address:'a:4' kind:'learner'}
       }
       """;
 
@@ -66,11 +65,7 @@ class ClusterSearchTest {
     MemberStatus status = TextFormat.parse(STATUS, MemberStatus.class);
     return server()
         .respond(AdminRpc.STATUS, status)
-        .respond(AdminRpc.MEMBERS, status.getMembers())
         .respond(AdminRpc.EXPLAIN, Explanation.newBuilder().addLines("Member 1 leads.").build())
-        .respond(
-            Rpc.MEMBER_LIST,
-            TextFormat.parse("members{ID:1 name:'infra1'}", MemberListResponse.class))
         .address();
   }
 
@@ -87,7 +82,7 @@ class ClusterSearchTest {
             new ObservedMember(1, "infra1", "a:1", false, one),
             new ObservedMember(2, "2", "a:2", false, null),
             new ObservedMember(3, "3", "a:3", false, null),
-            new ObservedMember(1L << 30, "1073741824", "a:4", true, null));
+            new ObservedMember(1L << 30, "9bd7", "a:4", true, null));
     assertThat(found.clusters()).containsExactly(Map.entry(one, "00000000000000c1"));
     assertThat(found.unreachable()).containsOnlyKeys(unused, other);
     assertThat(found.unreachable().get(unused)).contains("refused");
@@ -150,11 +145,11 @@ class ClusterSearchTest {
   }
 
   @Test
-  void diagnosisUsesMemberNames() {
+  void memberKeepsItsNameWhileThePolledOneHasForgottenIt() throws IOException {
     MembershipEvents membership =
         new MembershipEvents(
-            List.of(new ObservedMember(1, "infra$1", "a:1", false, null)), new NodeNumbers());
-    assertThat(membership.withNames("Member 1 has 1 entry; member 1~0a has none, nor member 12."))
-        .isEqualTo("Member infra$1 has 1 entry; member infra$1 has none, nor member 12.");
+            List.of(new ObservedMember(1, "infra1", "a:1", false, null)), new NodeNumbers());
+    Membership list = TextFormat.parse("members{id:1 etcd_id:'a1'}", Membership.class);
+    assertThat(membership.update(list, 0).orElseThrow().toString()).contains("infra1");
   }
 }

@@ -73,6 +73,30 @@ class EventMergerTest {
   }
 
   @Test
+  void historyIsDroppedInsteadOfShownInThePresent() {
+    take(1, 0, "\"kind\":\"commit\",\"index\":5");
+    merger.release(LATER);
+    take(2, -9_000, "\"kind\":\"started\"");
+    take(2, -8_000, "\"kind\":\"role\",\"role\":\"leader\",\"term\":2");
+    take(2, 0, "\"kind\":\"commit\",\"index\":5");
+    assertThat(kinds(merger.release(LATER))).containsExactly("started", "dropped", "commit");
+  }
+
+  @Test
+  void memberThatReturnsWithoutEventsIsPolledAndLosesNoMessages() {
+    take(2, -9, "\"kind\":\"state\",\"term\":1");
+    assertThat(merger.fallBackToPolls(2)).isFalse();
+    merger.streamEnded(2);
+    take(1, -8, message("send", ""));
+    assertThat(kinds(merger.release(LATER))).containsExactly("state", "lost");
+
+    assertThat(merger.fallBackToPolls(2)).isTrue();
+    merger.streamEnded(2);
+    take(1, 0, message("send", ""));
+    assertThat(kinds(merger.release(LATER))).containsExactly("send");
+  }
+
+  @Test
   void messageHasArrivalTimeOrIsLost() {
     take(1, -9, message("send", ",\"entries\":[]"));
     take(2, -4, message("received", ""));

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.balsa.lab.transcript.Assignment;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RecordingTest {
   private static final String HEAD =
       Recording.head(
-          "VARIABLE",
+          Assignment.NONE,
           List.of(new ObservedMember(1, "1", "127.0.0.1:8000", false, null)),
           new NodeNumbers());
 
@@ -33,6 +37,21 @@ class RecordingTest {
     assertThat(Recording.read(file))
         .startsWith("{\"kind\":\"recording\",\"schema\":1,")
         .hasLineCount(2);
+  }
+
+  @Test
+  void readsCompressedRecordingUnlessItIsCut() throws Exception {
+    Path file = directory.resolve("run.ndjson.gz");
+    try (var out = new GZIPOutputStream(Files.newOutputStream(file))) {
+      out.write((HEAD + "\n" + event(1)).getBytes(StandardCharsets.UTF_8));
+    }
+    assertThat(Recording.read(file)).isEqualTo(HEAD + "\n" + event(1));
+
+    byte[] whole = Files.readAllBytes(file);
+    for (int length = 0; length < whole.length; length++) {
+      Files.write(file, Arrays.copyOf(whole, length));
+      assertThatThrownBy(() -> Recording.read(file)).hasMessageContaining("not a complete gzip");
+    }
   }
 
   private static String event(long seconds) {
