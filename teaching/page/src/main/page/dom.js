@@ -29,6 +29,13 @@ const DOUBLE_TAP_MILLIS = 350;
 let tapTimes = [];
 addEventListener('touchend', ({ timeStamp }) => { tapTimes = [tapTimes.at(-1), timeStamp]; }, { passive: true });
 
+/* A double click on a button must not select the text that has replaced it. */
+let beganOnButton = false;
+addEventListener('mousedown', event => {
+  if (event.detail === 1) beganOnButton = Boolean(event.target.closest('button'));
+  else if (beganOnButton) event.preventDefault();
+});
+
 /** Returns a click handler that ignores the rest of a double click, which was aimed at whatever this control has replaced. */
 export const onSingleClick = handler => ({ detail, timeStamp }) => {
   if (!(detail > 1 || detail && timeStamp - tapTimes[0] < DOUBLE_TAP_MILLIS)) handler();

@@ -134,7 +134,7 @@ export class FreePlay extends View {
     const go = (/** @type {number} */ number) => this.page.router.go(runAddressOf(number));
     const runs = numbers.map(number => ({ text: free.run(number), onclick: () => go(number) }));
     this.drawPanel(
-      html('p', { class: 'next-goal' }, free.nextGoal(free.goals.find((_, goal) => !this.reached.has(goal)))),
+      html('p', { class: 'next-goal', tabindex: -1 }, free.nextGoal(free.goals.find((_, goal) => !this.reached.has(goal)))),
       this.drawParts(),
       html('h2', {}, this.verdict ? sent.title : free.title),
       ...this.verdict ? [html('p', { class: 'proof' }, ...rich(this.verdict))] : [],
@@ -142,6 +142,6 @@ export class FreePlay extends View {
       html('p', { class: 'question', tabindex: -1 }, free.canYou),
       html('ul', { class: 'goals' }, ...free.goals.map((goal, place) => html('li', { class: this.reached.has(place) ? 'done' : '' }, goal))),
       ...runs.length > 1 ? [rowOf({ class: 'runs', 'aria-label': free.runs }, numbers.indexOf(this.number), runs)] : [],
-      html('button', { class: 'other', id: 'new-run', onclick: () => go(Math.max(...numbers) + 1) }, free.newRun));
+      html('button', { class: 'other', onclick: () => go(Math.max(...numbers) + 1) }, free.newRun));
   }
 }

@@ -8,7 +8,6 @@ export const STEP_MICROS = 500;
 /** Bounds the memory of a run, and the time that it takes to open its link. */
 export const RUN_MICROS_MAX = 600_000_000;
 
-const SKIPPED_MICROS_MAX = 1_000_000;
 const ELECTION_MILLIS = 150;
 const HEARTBEAT_MILLIS = 50;
 const DELAY_MICROS = [11_000, 17_000];
@@ -89,20 +88,14 @@ export class Run {
    * Advances to the given time or until a condition holds, and returns whether it holds.
    * @param isReached the condition, called with the lines of each step
    */
-  advanceTo(micros, isReached) {
+  advanceTo(micros, isReached = () => false) {
     const atOnce = this.#carryOutWhatIsDue();
     while (this.end + STEP_MICROS <= micros && !this.isOver) {
-      this.end = isReached ? this.end + STEP_MICROS : this.#nextStop(micros);
+      this.end += STEP_MICROS;
       const news = [...atOnce.splice(0), ...this.#take(this.core.run(this.end)), ...this.#carryOutWhatIsDue()];
-      if (isReached?.(news)) return true;
+      if (isReached(news)) return true;
     }
     return false;
-  }
-
-  /** Without a condition, only the steps at which an action begins or is due matter. Skipping the others opens long runs faster. */
-  #nextStop(micros) {
-    const due = this.actions.slice(this.carriedOut).flatMap(action => [beginOf(action), action.micros]).filter(time => time > this.end);
-    return Math.min(stepOf(micros), this.end + SKIPPED_MICROS_MAX, RUN_MICROS_MAX, ...due.map(time => stepOf(time + STEP_MICROS - 1)));
   }
 
   /** Performs actions at the end of the run. A request with `travel` reaches its node that many microseconds later. */

@@ -133,7 +133,8 @@ export class View {
 
   /** @param {string} selector the control to focus, if the panel has it */
   focus(selector) {
-    const [control] = [selector, '.go', '.question', 'h2'].flatMap(each => [...document.querySelectorAll(`#story ${each}`)]);
+    const control = [selector, '.go', '.next-goal', '.question', 'h2'].flatMap(each => [...document.querySelectorAll(`#story ${each}`)])
+      .find(each => each.getClientRects().length);
     if (control instanceof HTMLElement) control.focus({ preventScroll: true });
   }
 

@@ -24,6 +24,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The tests' class path has the shipped core; links are replayed on the weakened one. */
@@ -100,6 +103,121 @@ final class ChallengesTest {
       }
       assertThat(attempt.outcome()).as(attempt.detail()).isEqualTo(Attempt.Outcome.OPEN);
     }
+  }
+
+  /** Changes the model solution at random, because drawn moves alone seldom come near a failure. */
+  @ParameterizedTest
+  @EnumSource(Challenge.class)
+  void verdictAgreesWithTheOracleAfterEveryMove(Challenge challenge) throws Exception {
+    Set<String> outcomes = new TreeSet<>();
+    for (long seed : Seeds.take(Effort.choose(60, 60, 3_000)).toArray()) {
+      Random random = new Random(seed * 1_000_003);
+      List<String> moves = new ArrayList<>(List.of(challenge.solution("A1").split(",", -1)));
+      for (int change = random.nextInt(1 << random.nextInt(6)); change > 0; change--) {
+        moves.add(random.nextInt(moves.size() + 1), drawMove(random, challenge.nodes()));
+        if (random.nextInt(8) == 0) {
+          moves.remove(random.nextInt(moves.size()));
+        }
+      }
+      for (int more = 0; more < 20; more++) {
+        moves.add(drawMove(random, challenge.nodes()));
+      }
+      outcomes.add(checkedOutcome(challenge, String.join(",", moves)));
+    }
+    assertThat(outcomes).contains("OPEN", "BROKEN");
+  }
+
+  private static String drawMove(Random random, int nodes) {
+    String[] kinds =
+        ("step step step run run timeout-X timeout-X timeout-X write-X write-X read-X read-X heal"
+                + " crash-X,restart-X isolate-X reconnect-X cut-X-Y drop-X-Y-1 delay-X-Y-1 crash-X restart-X")
+            .split(" ", -1);
+    int node = random.nextInt(nodes);
+    int other = (node + random.nextInt(1, nodes)) % nodes;
+    return kinds[random.nextInt(kinds.length)]
+        .replace("X", "" + (node + 1))
+        .replace("Y", "" + (other + 1));
+  }
+
+  /** Plays moves on the weakened core, and compares the verdict after each with the oracle's. */
+  private static String checkedOutcome(Challenge challenge, String moves) throws Exception {
+    Class<?> challenges = loader.loadClass(Challenge.class.getName());
+    Class<?> attempts = loader.loadClass(Attempt.class.getName());
+    Class<?> moveType = loader.loadClass(Move.class.getName());
+    Object attempt =
+        attempts
+            .getConstructor(challenges, String.class, boolean.class)
+            .newInstance(challenges.getField(challenge.name()).get(null), "A1", true);
+    VerdictOracle oracle = new VerdictOracle();
+    String outcome = "OPEN";
+    Object parsed =
+        moveType.getMethod("parse", String.class, int.class).invoke(null, moves, challenge.nodes());
+    for (Object move : (List<?>) parsed) {
+      attempts.getMethod("play", moveType).invoke(attempt, move);
+      outcome = attempts.getMethod("outcome").invoke(attempt).toString();
+      if (outcome.equals("HALTED")) {
+        break;
+      }
+      oracle.read((String) attempts.getMethod("takeLines").invoke(attempt));
+      assertThat(outcome)
+          .as("at %s of %s", move, moves)
+          .isEqualTo(oracle.isBroken(challenge.id()) ? "BROKEN" : "OPEN");
+    }
+    return outcome;
+  }
+
+  /** A is the first leader. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          write-A,step,isolate-A,timeout-B,run,read-A                               | OPEN
+          write-A,step,isolate-A,timeout-B,run,read-B,read-A                        | BROKEN
+          isolate-A,timeout-B,run,write-B,read-A                                    | OPEN
+          isolate-A,timeout-B,run,write-B,step,crash-B,timeout-C,run,read-A         | OPEN
+          write-A,write-A,write-A,write-A,write-A,write-A,write-A,run,\
+          isolate-A,timeout-B,run,write-B,run,read-A | BROKEN
+          """)
+  void readIsStaleOnlyIfAClientCouldTell(String script, String outcome) throws Exception {
+    Challenge challenge = Challenge.READ_CONFIRMATION;
+    assertThat(checkedOutcome(challenge, withNodesOf(challenge, script))).isEqualTo(outcome);
+  }
+
+  @Test
+  void entryThatIsCommittedAfterTheNextElectionIsLostToo() throws Exception {
+    Challenge challenge = Challenge.ELECTION_RESTRICTION;
+    String script =
+        "cut-A-C,write-A,step,crash-B,restart-B,timeout-C,"
+            + "delay-B-A-1,step,".repeat(4)
+            + "step";
+    assertThat(checkedOutcome(challenge, withNodesOf(challenge, script))).isEqualTo("BROKEN");
+  }
+
+  /** Finds the parts of the nodes in the model solution, whose first move isolates one of them. */
+  private static String withNodesOf(Challenge challenge, String script) {
+    String nodes = challenge.solution("A1").replaceAll("\\D", "");
+    char first = nodes.charAt(0);
+    char second = nodes.charAt(1);
+    return challenge == Challenge.READ_CONFIRMATION
+        ? assign(script, first, (char) ('1' + '2' + '3' - first - second))
+        : assign(script, second, first);
+  }
+
+  @Test
+  void linkOfTheReleasedPageKeepsItsCreditWithANote() {
+    String link =
+        "#break-raft/read-confirmation?student=&start=531943&core=3cbbad6b"
+            + "&moves=write-3,step,isolate-3,timeout-1,run,read-3";
+    assertThat(weakened.apply(link, ""))
+        .hasSize(3)
+        .endsWith("")
+        .anyMatch(note -> note.contains("earlier version"));
+    assertThat(weakened.apply(link.replace("3cbbad6b", version), "").getLast())
+        .contains("do not cause");
+    assertThat(weakened.apply(link.replace(",read-3", ""), "").getLast()).contains("do not cause");
+    assertThat(weakened.apply(link.replace("read-3", "read-1,read-3"), ""))
+        .containsExactly("read-confirmation", "");
   }
 
   @Test

@@ -28,6 +28,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
+import org.jspecify.annotations.Nullable;
 
 /** A headless browser with one page, driven by the DevTools protocol. */
 final class Chromium implements AutoCloseable {
@@ -37,7 +38,10 @@ final class Chromium implements AutoCloseable {
   private static final Pattern DATA = Pattern.compile("\"data\":\"([^\"]+)\"");
   private static final Pattern VALUE = Pattern.compile("\"value\":\"([^\"]*)\"");
 
-  private final Process process;
+  /** Null for a further tab of a browser. */
+  private final @Nullable Process process;
+
+  private final URI pages;
   private final HttpClient http;
   private final WebSocket socket;
   private final BlockingQueue<String> responses = new LinkedBlockingQueue<>();
@@ -91,22 +95,47 @@ final class Chromium implements AutoCloseable {
     }
     assertThat(address).as("the address of %s", program).isNotNull();
     http = HttpClient.newHttpClient();
-    URI list = URI.create("http://127.0.0.1:" + address.getPort() + "/json/list");
-    HttpRequest pages = HttpRequest.newBuilder(list).build();
+    pages = URI.create("http://127.0.0.1:" + address.getPort() + "/json/");
+    HttpRequest list = HttpRequest.newBuilder(pages.resolve("list")).build();
     Matcher page = PAGE_SOCKET.matcher("");
     // The browser listens before it has opened its first page.
     Await.until(
         "the browser has a page",
-        () -> page.reset(http.send(pages, HttpResponse.BodyHandlers.ofString()).body()).find());
-    socket =
-        http.newWebSocketBuilder()
-            .buildAsync(URI.create(page.group(1)), new ResponseListener())
-            .join();
+        () -> page.reset(http.send(list, HttpResponse.BodyHandlers.ofString()).body()).find());
+    socket = connect(page.group(1));
     call("Page.enable", "");
   }
 
-  private final class ResponseListener implements WebSocket.Listener {
+  /** Opens another tab in a browser. It stays open until the browser closes. */
+  Chromium(Chromium browser) throws IOException, InterruptedException {
+    process = null;
+    pages = browser.pages;
+    http = HttpClient.newHttpClient();
+    HttpRequest create =
+        HttpRequest.newBuilder(pages.resolve("new"))
+            .PUT(HttpRequest.BodyPublishers.noBody())
+            .build();
+    Matcher page =
+        PAGE_SOCKET.matcher(http.send(create, HttpResponse.BodyHandlers.ofString()).body());
+    assertThat(page.find()).as("a new tab").isTrue();
+    socket = connect(page.group(1));
+    call("Page.enable", "");
+  }
+
+  private WebSocket connect(String address) {
+    return http.newWebSocketBuilder()
+        .buildAsync(URI.create(address), new ResponseListener(responses))
+        .join();
+  }
+
+  /** Adds each whole message to a queue. */
+  static final class ResponseListener implements WebSocket.Listener {
     private final StringBuilder text = new StringBuilder();
+    private final BlockingQueue<String> responses;
+
+    ResponseListener(BlockingQueue<String> responses) {
+      this.responses = responses;
+    }
 
     @Override
     public CompletionStage<?> onText(WebSocket from, CharSequence part, boolean last) {
@@ -148,6 +177,26 @@ final class Chromium implements AutoCloseable {
     await("{\"method\":\"Page.loadEventFired\"");
     call("Page.navigate", "\"url\":\"" + address + "\"");
     await("{\"method\":\"Page.loadEventFired\"");
+  }
+
+  void reload() throws InterruptedException {
+    call("Page.reload", "");
+    await("{\"method\":\"Page.loadEventFired\"");
+  }
+
+  /**
+   * Clicks with the mouse at a position given as "x,y".
+   *
+   * @param count 2 for the second click of a double click
+   */
+  void click(String position, int count) throws InterruptedException {
+    String[] xy = position.split(",", -1);
+    for (String type : List.of("mousePressed", "mouseReleased")) {
+      call(
+          "Input.dispatchMouseEvent",
+          "\"type\":\"%s\",\"x\":%s,\"y\":%s,\"button\":\"left\",\"clickCount\":%d"
+              .formatted(type, xy[0], xy[1], count));
+    }
   }
 
   /** Evaluates an expression, awaits it if it is a promise, and returns the result as a string. */
@@ -223,6 +272,9 @@ final class Chromium implements AutoCloseable {
   public void close() {
     socket.abort();
     http.close();
+    if (process == null) {
+      return;
+    }
     // The browser would replace a killed child, which could write while the profile is deleted.
     List<ProcessHandle> children = process.descendants().toList();
     process.destroyForcibly();

@@ -84,6 +84,52 @@ final class FreePlayTest {
     assertThat(chromium.value("document.querySelectorAll('.goals .done').length")).isEqualTo("4");
   }
 
+  @Test
+  void logsBecomeEqualAgainOnlyAfterTheCrashesAndOnlyAmongMembers() throws InterruptedException {
+    String begin = chromium.value("balsa.playback.now");
+    press("n1c2c3c");
+    chromium.value("balsa.playback.goTo(%s - 1000)".formatted(begin));
+    assertThat(chromium.value("[...balsa.freePlay.reached]")).contains("2").doesNotContain("3");
+    chromium.value("balsa.playback.showEnd()");
+    press("1c2c3c");
+    untilTrue("balsa.freePlay.reached.has(3)");
+  }
+
+  @Test
+  void eachNodeIsIsolatedAndReconnectedOnItsOwn() throws InterruptedException {
+    String cuts = "Object.keys(balsa.playback.state.cuts).length / 2";
+    press("1x2");
+    assertThat(chromium.value("document.getElementById('cut').textContent"))
+        .startsWith("Isolate node 2");
+    press("x3x");
+    assertThat(chromium.value(cuts)).isEqualTo("9");
+    press("1x2");
+    assertThat(chromium.value(cuts)).isEqualTo("7");
+    assertThat(chromium.value("document.getElementById('cut').textContent"))
+        .startsWith("Reconnect node 2");
+    chromium.value("document.getElementById('mend').click()");
+    assertThat(chromium.value(cuts)).isEqualTo("0");
+  }
+
+  /** Stopped nodes cause no events, so the limit is reached quickly. */
+  @Test
+  void runEndsWhereItsLinkWouldNotOpen() throws IOException, InterruptedException {
+    press("1c2c3c4c5c");
+    chromium.value(
+        "(balsa.playback.run.advanceTo(601e6), balsa.playback.showEnd(), balsa.playback.step(1))");
+    assertThat(chromium.value("document.getElementById('notice').textContent")).contains("limit");
+    chromium.value("document.getElementById('share').click()");
+    chromium.open(chromium.value("location.href"));
+    assertThat(chromium.value("document.querySelector('.proof').textContent"))
+        .contains("the same run");
+  }
+
+  private static void press(String keys) throws InterruptedException {
+    for (char key : keys.toCharArray()) {
+      chromium.press("" + key);
+    }
+  }
+
   /** Polls a condition in the page on every frame. */
   private static void untilTrue(String condition) throws InterruptedException {
     chromium.value(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.balsa.testing.Await;
 import dev.balsa.testing.BrowserTest;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -278,6 +279,29 @@ final class LiveTest {
     assertThat(requests.take()).isEqualTo(KEY + " [{\"what\":\"kill\",\"one\":1}]");
     chromium.value("document.getElementById('freeze').click()");
     assertThat(requests.take()).isEqualTo(KEY + " [{\"what\":\"pause\",\"one\":1}]");
+  }
+
+  @Test
+  void keepsItsSourceAfterAVisitToTheStoryAndAReload() throws InterruptedException {
+    untilShown("Crash node 1");
+    chromium.value("balsa.sources.choose('simulated')");
+    chromium.press("ArrowRight");
+    lines.add("");
+    Await.until(
+        "the stream has ended",
+        () ->
+            chromium.value("balsa.sources.feedAt('key=" + KEY + "').tape.isLive").equals("false"));
+    assertThat(chromium.value("document.getElementById('notice').textContent")).isEmpty();
+    chromium.reload();
+    assertThat(chromium.value("location.hash")).isEqualTo("#one-server");
+    lines.add(HEAD + state(1, "leader", 1) + state(2, "follower", 1) + state(3, "follower", 1));
+    chromium.value("balsa.sources.choose('live')");
+    untilShown("Crash node 1");
+    assertThat(chromium.value("location.hash")).isEqualTo("#key=" + KEY);
+    chromium.press("?");
+    assertThat(chromium.value("document.querySelector('#keys dl').innerText"))
+        .contains("Crash")
+        .doesNotContain("snapshot", "Inspect the selected");
   }
 
   @Test

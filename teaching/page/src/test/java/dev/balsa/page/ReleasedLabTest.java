@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.lab.LabCommand;
+import dev.balsa.lab.grading.ChallengeJar;
+import dev.balsa.lab.submission.Challenges;
 import dev.balsa.testing.BrowserTest;
 import dev.balsa.testing.Sources;
 import java.io.IOException;
@@ -77,6 +79,16 @@ final class ReleasedLabTest {
     }
     assertThat(directory.resolve("reports/jd7.MyRaft.java"))
         .hasSameBinaryContentAs(work.resolve("my-raft/MyRaft.java"));
+  }
+
+  @Test
+  void readThatOnlyTheReleasedPageCalledStaleCountsWithANote() {
+    String link =
+        "#break-raft/read-confirmation?student=&start=531943&core=3cbbad6b"
+            + "&moves=write-3,step,isolate-3,timeout-1,run,read-3";
+    Challenges result = Challenges.replay(link, "", new ChallengeJar());
+    assertThat(result.solved()).containsExactly("read-confirmation");
+    assertThat(result.notes()).singleElement().asString().contains("earlier version");
   }
 
   @Test

@@ -105,6 +105,17 @@ final class ReplayTest {
   }
 
   @Test
+  void keepsItsMoveAfterAVisitToTheStoryAndAReload() throws InterruptedException {
+    chromium.press("ArrowLeft");
+    chromium.value("balsa.sources.choose('simulated')");
+    chromium.reload();
+    assertThat(text(".invitation")).contains("Click the leader");
+    chromium.value("balsa.sources.choose('recorded')");
+    chromium.value(EXPECTATIONS);
+    assertShows(moveCount - 1);
+  }
+
+  @Test
   void showsTheFaultyCall() throws InterruptedException {
     chromium.value("document.getElementById('cause').click()");
     assertShows(Integer.parseInt(chromium.value("lines[0].replay.causeMove")));

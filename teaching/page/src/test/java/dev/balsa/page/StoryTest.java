@@ -235,13 +235,7 @@ final class StoryTest {
 
   /** Clicks at a position given as "x,y", so the click misses a button that is covered. */
   private void click(String position) throws InterruptedException {
-    String[] xy = position.split(",", -1);
-    for (String type : List.of("mousePressed", "mouseReleased")) {
-      chromium.call(
-          "Input.dispatchMouseEvent",
-          "\"type\":\"%s\",\"x\":%s,\"y\":%s,\"button\":\"left\",\"clickCount\":1"
-              .formatted(type, xy[0], xy[1]));
-    }
+    chromium.click(position, 1);
   }
 
   private void saveScreenshot(String name) throws IOException, InterruptedException {

@@ -81,5 +81,71 @@ globalThis.onScreen = (() => {
     yield* whileReading('recording', '#story h2, .members button, #whose');
   }
 
-  return { unseen, whileReading, violations: part => [...{ opening, story, quiz, exercises, recording }[part]()].join('\n') };
+  const press = selector => {
+    all(selector)[0].focus();
+    all(selector)[0].click();
+    balsa.playback.pause();
+  };
+
+  /** Checks the given parts and the focused control, without scrolling. */
+  function inView(scene, selector) {
+    const focused = document.activeElement;
+    return [...unseen(selector), ...focused === document.body || !focused.checkVisibility() || isSeen(focused) ? [] : ['the focus']].map(each => `${scene}: ${each}`);
+  }
+
+  /** Focuses each control in turn, as Tab does. */
+  function* everyControl(scene) {
+    for (const control of all('main :is(button:enabled, a, input:not(.unseen))').filter(each => each.checkVisibility())) {
+      control.focus();
+      if (!isSeen(control)) yield `${scene}: the focus on “${control.ariaLabel ?? control.textContent}”`;
+    }
+  }
+
+  function* phoneQuiz() {
+    for (const question of balsa.questions) {
+      ask(question);
+      yield* inView(question.id, 'h2.question, .answers button');
+      all('.answers button').find(button => button.textContent !== question.options[question.correct]).id = 'wrong';
+      press('#wrong');
+      yield* inView(`${question.id}, answered`, 'h2.question, #why b, #story .go, #proof');
+      press('#proof');
+      yield* inView(`${question.id}, shown`, `h2.question, #demonstration, #story .go, #play, ${PICTURE}`);
+      if (question.id === 'three-groups') yield* everyControl('demonstration');
+      press('#story .go');
+      yield* inView(`after ${question.id}`, 'h2.question, .answers button');
+    }
+    yield* everyControl('quiz');
+  }
+
+  function* phone() {
+    yield* opening();
+    balsa.visit('one-server');
+    for (let left = balsa.chapters.flatMap(({ sentences }) => Object.keys(sentences)).length; left; left--) {
+      yield* inView(location.hash, '#step, .controls > :not(:disabled)');
+      if (location.hash === '#figure-8/7') yield* everyControl('story');
+      scrollTo(0, 0);
+      balsa.story.turn(1);
+    }
+    yield* phoneQuiz();
+    balsa.visit('free-play');
+    yield* [...inView('free play', '.next-goal, #crash, #cut'), ...everyControl('free play')];
+    balsa.visit('break-raft');
+    yield* [...inView('challenges', '#story h2, #student'), ...everyControl('challenges')];
+    for (const { hash } of all('.goals a')) {
+      balsa.visit(hash.slice(1));
+      yield* [...inView(hash, '#story .question, #moves .nodes button, #timeout, #deliver-once'), ...everyControl(hash)];
+      balsa.core.solution(hash.split('/')[1], '').split(',').forEach(move => balsa.challenges.play(move));
+      balsa.playback.showEnd();
+      yield* inView(`${hash}, solved`, '#outcome, #restore');
+      press('#restore');
+      yield* inView(`${hash}, replayed`, '#story .question, #next-move');
+    }
+    balsa.visit('recorded');
+    yield* inView('no recording', '#story h2, #story .go');
+    yield* recording();
+    scrollTo(0, 0);
+    yield* [...inView('recording', '#story h2, #play'), ...everyControl('recording')];
+  }
+
+  return { unseen, whileReading, violations: part => [...{ opening, story, quiz, exercises, recording, phone, phoneQuiz }[part]()].join('\n') };
 })()
