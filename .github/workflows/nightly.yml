@@ -70,7 +70,7 @@ jobs:
         arguments:
           - --minutes 180
           - models
-          - engine commands contract versions threads rounds code browsers
+          - engine commands contract versions threads rounds code live-page browsers
           - hostile failover explorer mutants
           - --minutes 270 mutation
           - --minutes 180 pauses
