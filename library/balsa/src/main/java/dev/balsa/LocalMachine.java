@@ -25,9 +25,10 @@ public interface LocalMachine<M, C, R extends @Nullable Object> extends Distribu
   /**
    * Reads the state linearizably: the query sees every command that completed before this call.
    *
-   * <p>The query runs on the thread that applies commands. It must be fast, must not modify the
-   * state, and must copy any mutable part of the state that it returns. An exception that it throws
-   * is rethrown to the caller.
+   * <p>The query runs on the thread that applies commands. It must be fast, and must not modify the
+   * state. Arrays and the maps, lists and sets of {@code java.util} that it returns are copied,
+   * including those nested in arrays, lists and the values of maps. It must copy any other mutable
+   * object itself. An exception that it throws is rethrown to the caller.
    *
    * @param <T> the type of the result
    * @param query computes the result from the state machine

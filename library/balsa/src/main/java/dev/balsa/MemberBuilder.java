@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 public interface MemberBuilder {
   /**
    * Sets the peer addresses of all members, including this one. On the first start, they become the
-   * voters of the new cluster; afterward the list only provides addresses.
+   * voters of the new cluster; afterward the list only provides addresses. A new cluster forms when
+   * all of them are present; see {@link #formWithMajority}.
    *
    * @param addresses {@code host:port} of each member. IDs count from 1; write {@code ID=host:port}
    *     to skip IDs, for example after a member was removed
@@ -260,7 +261,7 @@ public interface MemberBuilder {
    * the leader has accepted the member, to make room for the copy.
    *
    * <p>With this setting, a new or restored cluster forms only when all its initial members are
-   * running. Otherwise, a majority that has lost its data would form an empty cluster.
+   * running, even if their addresses are loopback addresses.
    *
    * <p>An empty or outdated directory is only detected when the member reaches a peer. {@link
    * Balsa#terminated} then fails with {@link dev.balsa.exception.BalsaStartException.Kind#FENCED},
@@ -269,6 +270,19 @@ public interface MemberBuilder {
    * @return this builder
    */
   MemberBuilder rejoin();
+
+  /**
+   * Lets a majority of the initial members form a new cluster. By default, that takes all of them,
+   * unless all addresses are loopback addresses, because members whose directories are empty or not
+   * mounted could otherwise start a second cluster beside the one with the data. Use this setting
+   * only for a first start at which a member is missing. A cluster that has formed always restarts
+   * with a majority.
+   *
+   * <p>It cannot be combined with {@link #rejoin} or {@link #statefulSet}.
+   *
+   * @return this builder
+   */
+  MemberBuilder formWithMajority();
 
   /**
    * Sets this member's priority for leadership. A leader transfers leadership to an up-to-date

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +36,7 @@ final class BootstrapState {
   private final Identity own;
   private final KnownPeers known;
   private final FounderElection election;
-  private final Set<Long> awaited = new TreeSet<>();
+  private final Set<Long> awaited = new ConcurrentSkipListSet<>();
   private final Map<Long, KnownPeer> present = new TreeMap<>();
   private boolean requiresAll;
   private long bootstrapId;
@@ -68,6 +68,11 @@ final class BootstrapState {
         && theirs.known().stream()
             .filter(peer -> MemberId.number(peer.memberId()) == own.memberId())
             .anyMatch(peer -> peer.directoryId() != own.directoryId());
+  }
+
+  /** See {@link Admission#awaited}. */
+  List<Long> awaited() {
+    return awaited.stream().toList();
   }
 
   long bootstrapId() {
@@ -131,8 +136,8 @@ final class BootstrapState {
     if (!awaited.isEmpty()) {
       return new Reject(
           NOT_FORMED,
-          ("member %s has no data and is waiting for members %s; with --rejoin (rejoin() in the "
-                  + "library), a cluster forms only when all its initial members are present")
+          ("member %s has no data and is waiting for members %s; this cluster forms only when "
+                  + "all its initial members are present")
               .formatted(own.memberId(), awaited));
     }
     present.values().forEach(known::learn);

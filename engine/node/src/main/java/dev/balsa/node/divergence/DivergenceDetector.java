@@ -41,6 +41,9 @@ public final class DivergenceDetector {
    */
   private static final System.Logger LOGGER = AsyncLogger.of(DivergenceDetector.class);
 
+  /** The leader repeats its report after each of these intervals for as long as states differ. */
+  private static final int UNRESOLVED_INTERVALS = 10;
+
   /** Two members whose states differ. */
   private record Pair(long one, long other) {}
 
@@ -56,6 +59,9 @@ public final class DivergenceDetector {
   private boolean isLeader;
   private long leader = HardState.NONE;
   private long nextReportNanos = Long.MIN_VALUE;
+  private long turnNanos;
+  private long concludedNanos;
+  private volatile @Nullable Divergence unresolved;
 
   /**
    * Creates a detector.
@@ -99,6 +105,11 @@ public final class DivergenceDetector {
 
   /** Sends the hashes to the leader, once per election timeout. */
   public void afterTurn(long nowNanos) {
+    turnNanos = nowNanos;
+    if (unresolved != null
+        && nowNanos - concludedNanos > UNRESOLVED_INTERVALS * reportIntervalNanos) {
+      unresolved = null;
+    }
     if (isLeader || leader == HardState.NONE || nowNanos < nextReportNanos) {
       return;
     }
@@ -107,6 +118,14 @@ public final class DivergenceDetector {
     if (!hashes.isEmpty()) {
       transport.send(leader, new PeerMessage.StateHashes(hashes));
     }
+  }
+
+  /**
+   * Returns a current divergence in which no majority is known to agree, or null. May be called
+   * from any thread.
+   */
+  public @Nullable Divergence unresolved() {
+    return unresolved;
   }
 
   /** Handles the hashes that a member sent. */
@@ -225,6 +244,8 @@ public final class DivergenceDetector {
 
   private void conclude(Divergence divergence) {
     logOnce(divergence);
+    unresolved = divergence.majorityHash() == null ? divergence : null;
+    concludedNanos = turnNanos;
     if (divergence.divergedMembers().contains(self)) {
       lifecycle.fail(new DivergedException(self, divergence));
     }

@@ -12,6 +12,7 @@ import dev.balsa.internal.kubernetes.StatefulSet;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberAssembly;
 import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.monitoring.MemberHealth;
 import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.AsyncLogger;
@@ -22,6 +23,7 @@ import dev.balsa.net.tls.TlsContext;
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.node.Build;
 import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,6 +44,7 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
   private MemberConfig config;
   private boolean hasMembers;
   private boolean hasQuota;
+  private boolean formsWithMajority;
   private long id;
   private int electionMillis;
 
@@ -233,6 +236,12 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
   }
 
   @Override
+  public MemberBuilder formWithMajority() {
+    formsWithMajority = true;
+    return this;
+  }
+
+  @Override
   public MemberBuilder leaderPriority(int priority) {
     Check.range("leaderPriority", priority, 1, Settings.PRIORITY_MAX);
     MemberSettings settings = config.memberSettings();
@@ -258,6 +267,11 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
   }
 
   private EmbeddedMember start(Path directory) {
+    if (formsWithMajority && (statefulSet != null || config.part().rejoins())) {
+      throw new IllegalStateException(
+          "with rejoin() or statefulSet(), a new cluster needs all its members; do not also call"
+              + " formWithMajority()");
+    }
     if (statefulSet != null) {
       if (hasMembers || id != 0) {
         throw new IllegalStateException(
@@ -277,7 +291,16 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
               + "; call id() with one of "
               + ids);
     }
-    return config(MemberAssembly.volume(directory)).start(self);
+    MemberConfig checked = config(MemberAssembly.volume(directory));
+    // A cluster on one machine is an experiment, whose author expects Raft's rule.
+    boolean needsMajority =
+        formsWithMajority || checked.members().stream().allMatch(EmbeddedMemberBuilder::isLoopback);
+    return (needsMajority ? checked : checked.formingWithAll()).start(self);
+  }
+
+  private static boolean isLoopback(Member member) {
+    var address = new InetSocketAddress(member.host(), member.port());
+    return !address.isUnresolved() && address.getAddress().isLoopbackAddress();
   }
 
   /** Logs that an embedded member has started, and later that it has stopped and why. */
@@ -292,6 +315,10 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
                 Build.current().version(),
                 directory.toAbsolutePath(),
                 member.startedBlank() ? ", which is empty" : ""));
+    List<Long> awaited = member.awaitedMembers();
+    if (!awaited.isEmpty()) {
+      LOG.log(Level.INFO, name + ": " + MemberHealth.waiting(awaited));
+    }
     // The node terminates before close returns, but only the member knows every cause of a failure.
     var unused =
         CompletableFuture.allOf(

@@ -35,7 +35,10 @@ public final class LocalMachineRecipe<M extends Machine<?, ?, ?>, C, R extends @
   public <T extends @Nullable Object> T read(Function<? super M, T> query) {
     Objects.requireNonNull(query, "query");
     Supplier<T> read =
-        () -> NonBlocking.call("the query of a state machine", () -> query.apply(instance.get()));
+        () ->
+            NonBlocking.call(
+                "the query of a state machine",
+                () -> QueryResults.<T>copy(query.apply(instance.get())));
     return requests.reading(() -> backend.query(read)).about(() -> " (" + this + ")").await();
   }
 }

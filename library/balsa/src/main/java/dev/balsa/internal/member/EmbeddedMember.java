@@ -124,7 +124,8 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
             + " cannot start: Netty is missing or incompatible ("
             + what
             + "). Put the same version (4.1 or 4.2) of netty-handler and "
-            + "netty-transport-classes-epoll on the class path",
+            + "netty-transport-classes-epoll on the class path. To give all Netty jars one version,"
+            + " import io.netty:netty-bom in your build",
         unusable);
   }
 
@@ -318,6 +319,11 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
       }
     }
     return false;
+  }
+
+  /** See {@link RunningMember#awaitedMembers}. */
+  public List<Long> awaitedMembers() {
+    return member.awaitedMembers();
   }
 
   @Override

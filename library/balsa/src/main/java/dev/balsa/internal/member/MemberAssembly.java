@@ -98,7 +98,7 @@ public record MemberAssembly(
                   logged, startsOver, peerStore, replacementHandler, cluster.network().listener()));
       rollback.add(transport);
       opened.configurations(cluster).forEach(transport::members);
-      if (cluster.part().rejoins() && (opened.isBlank() || directory.identity().formedId() == 0)) {
+      if (waitsForAll(cluster.part(), opened)) {
         transport.requireAll(directory.bootstrap().voters());
       }
       Transport through = transport;
@@ -138,6 +138,16 @@ public record MemberAssembly(
     } catch (UncheckedIOException e) {
       throw networkFailure(member, e);
     }
+  }
+
+  /**
+   * A directory without a formed ID is restored or joining, so it cannot start an empty cluster.
+   */
+  private static boolean waitsForAll(MemberConfig.Part part, OpenedDirectory opened) {
+    boolean isFormed = opened.directory().identity().formedId() != 0;
+    return part.rejoins()
+        ? opened.isBlank() || !isFormed
+        : part.formsWithAll() && opened.isBlank() && isFormed;
   }
 
   private static BalsaStartException networkFailure(long member, UncheckedIOException e) {
@@ -190,6 +200,11 @@ public record MemberAssembly(
                   new BalsaStartException(kind, String.valueOf(cause.getMessage()), null));
             });
     return fenced;
+  }
+
+  @Override
+  public List<Long> awaitedMembers() {
+    return transport.awaited();
   }
 
   @Override

@@ -63,13 +63,15 @@ public record MemberConfig(
   public record Part(
       boolean joins,
       boolean rejoins,
+      boolean formsWithAll,
       List<MachineType<?, ?, ?>> machines,
       Build build,
       List<Long> aliases,
       @Nullable String namespace)
       implements MemberConfigPartBuilder.With {
     /** An initial member without custom state machines. */
-    static final Part DEFAULT = new Part(false, false, List.of(), Build.current(), List.of(), null);
+    static final Part DEFAULT =
+        new Part(false, false, false, List.of(), Build.current(), List.of(), null);
 
     /** Returns whether etcd's clients know the members by other IDs, as in a cluster of servers. */
     boolean hasEtcdIds() {
@@ -209,6 +211,11 @@ public record MemberConfig(
   /** Returns a copy for a member that replaces a lost directory; see docs/server/repair.md. */
   public MemberConfig rejoining() {
     return part(part.withRejoins(true));
+  }
+
+  /** Returns a copy for a member that forms a new cluster only with all initial members. */
+  public MemberConfig formingWithAll() {
+    return part(part.withFormsWithAll(true));
   }
 
   /** Returns a copy with an additional state machine; see {@link dev.balsa.MemberBuilder}. */

@@ -14,6 +14,7 @@ import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.Build;
+import dev.balsa.node.Divergence;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RepairStatus;
 import java.util.ArrayList;
@@ -39,6 +40,17 @@ public final class MemberHealth {
     long quotaBytes = store.quotaBytes(limits);
     List<String> problems = problems(node, member.node().availability().problem());
     if (node.phase() == NodeStatus.Phase.RUNNING) {
+      List<Long> awaited = member.awaitedMembers();
+      if (!awaited.isEmpty()) {
+        problems.addFirst(waiting(awaited));
+      }
+      Divergence divergence = member.node().unresolvedDivergence();
+      if (divergence != null) {
+        problems.add(
+            ("The members' states have diverged, and no majority agrees: %s. Check that the state"
+                    + " machines are deterministic, and restore a backup of the correct state.")
+                .formatted(divergence.describe()));
+      }
       problems.addAll(storeProblems(node, store, limits));
     }
     Optional.ofNullable(member.machines().snapshotProblem()).ifPresent(problems::add);
@@ -60,6 +72,13 @@ public final class MemberHealth {
         node.levels().level(),
         versions(node),
         problems);
+  }
+
+  /** Returns the sentence for a member that waits for others to form a new cluster. */
+  public static String waiting(List<Long> awaited) {
+    return ("The member has no data, and is waiting for members %s to form a new cluster. If the"
+            + " cluster already exists, check that the data directory is mounted.")
+        .formatted(awaited);
   }
 
   private static List<MemberVersion> versions(NodeStatus node) {

@@ -8,6 +8,7 @@ import dev.balsa.net.tcp.TcpTransport;
 import dev.balsa.node.EntriesLostException;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.sessions.Sessions;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,11 @@ public interface RunningMember extends AutoCloseable {
    * fenced.
    */
   CompletableFuture<@Nullable Void> fenced();
+
+  /** Returns the initial members without which this new member does not form a cluster. */
+  default List<Long> awaitedMembers() {
+    return List.of();
+  }
 
   /** Completes {@link #fenced} before returning if the data directory has disappeared. */
   default void checkDirectory() {}

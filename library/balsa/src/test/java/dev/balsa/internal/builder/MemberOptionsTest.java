@@ -133,6 +133,7 @@ class MemberOptionsTest {
     model.add("directory", b -> b.directory(Path.of("data")), "directory=data");
     model.add("join", b -> b.join(), "joins=true");
     model.add("rejoin", b -> b.rejoin(), "rejoins=true");
+    model.add("formWithMajority", b -> b.formWithMajority(), "formsWithMajority=true");
 
     assertThat(model.names())
         .containsExactlyInAnyOrderElementsOf(fluentMethods(MemberBuilder.class));
@@ -146,6 +147,7 @@ class MemberOptionsTest {
       options.forEach(option -> option.accept(builder));
       Map<String, String> fields = fields("config", builder.config(volume));
       fields.putAll(fields("id", read(builder, "id")));
+      fields.putAll(fields("formsWithMajority", read(builder, "formsWithMajority")));
       fields.putAll(fields("statefulSet", read(builder, "statefulSet")));
       return fields;
     };
@@ -171,6 +173,7 @@ class MemberOptionsTest {
     copies.alternatives("tls", "security", "unsafeWithoutTls");
     copies.add("joining", MemberConfig::joining, "joins=true");
     copies.add("rejoining", MemberConfig::rejoining, "rejoins=true");
+    copies.add("formingWithAll", MemberConfig::formingWithAll, "formsWithAll=true");
     copies.add("machine", c -> c.machine(Echo::new), "machines");
     copies.add("build", c -> c.build(new Build("9.9", 1)), "build version=9.9");
     copies.add("aliases", c -> c.aliases(List.of(5L)), "aliases=[5]");

@@ -35,6 +35,7 @@ import org.springframework.util.unit.DataSize;
  * @param listen Address (host:port) that this member binds to. Defaults to its own address.
  * @param join Whether this member waits to be added to an existing cluster.
  * @param rejoin Whether this member recovers from its peers if its data is lost or corrupt.
+ * @param formWithMajority Whether a majority of the members may form a new cluster, instead of all.
  * @param insecurePlaintext Whether this member accepts connections from other machines without TLS.
  * @param electionTimeout Minimum time without a heartbeat before this member starts an election.
  * @param heartbeatInterval Time between the leader's heartbeats.
@@ -68,6 +69,7 @@ record BalsaProperties(
     @Nullable String listen,
     boolean join,
     boolean rejoin,
+    boolean formWithMajority,
     boolean insecurePlaintext,
     @Nullable Duration electionTimeout,
     @Nullable Duration heartbeatInterval,
@@ -212,6 +214,9 @@ record BalsaProperties(
     }
     if (rejoin) {
       builder.rejoin();
+    }
+    if (formWithMajority) {
+      builder.formWithMajority();
     }
     if (insecurePlaintext) {
       builder.insecurePlaintext();

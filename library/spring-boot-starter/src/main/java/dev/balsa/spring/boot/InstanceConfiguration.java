@@ -46,7 +46,7 @@ class InstanceConfiguration {
   /** The properties that describe a deployment, and mean nothing to a local member. */
   private static final String CLUSTER_PROPERTY =
       "balsa\\.(endpoints|username|password|members|id|stateful.?set|directory|cluster.?name"
-          + "|listen|join|rejoin|tls)\\b.*";
+          + "|listen|join|rejoin|form.?with.?majority|tls)\\b.*";
 
   @Bean(destroyMethod = "")
   @Conditional(OnClient.class)

@@ -52,6 +52,7 @@ class BalsaPropertiesTest {
       listen=0.0.0.0:2 | listen=[0.0.0.0:2] |
       join=true | join=[] |
       rejoin=true | rejoin=[] |
+      form-with-majority=true | formWithMajority=[] |
       insecure-plaintext=true | insecurePlaintext=[] |
       election-timeout=2s | electionTimeout=[PT2S] |
       heartbeat-interval=200ms | heartbeatInterval=[PT0.2S] |
