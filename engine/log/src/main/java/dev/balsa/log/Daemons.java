@@ -2,6 +2,8 @@ package dev.balsa.log;
 
 import java.security.AccessController;
 import java.security.PrivilegedAction;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -24,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 public final class Daemons {
   private static final ScheduledThreadPoolExecutor TIMER =
       new ScheduledThreadPoolExecutor(1, named("balsa-timer"));
+
+  private static final long RETRY_MILLIS = 100;
+
+  /** The starts of threads that have failed, oldest first. Guarded by itself. */
+  private static final Queue<Runnable> FAILED_STARTS = new ArrayDeque<>();
 
   static {
     TIMER.setKeepAliveTime(1, TimeUnit.SECONDS);
@@ -87,6 +94,51 @@ public final class Daemons {
       }
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
+  }
+
+  /**
+   * Runs code that starts a thread. If the process cannot have another one, logs a warning, and
+   * repeats the code on the timer until it succeeds. Never blocks.
+   *
+   * @throws OutOfMemoryError if the timer cannot start either; see {@link #keepTimerUntil}
+   */
+  public static void startOrRetry(Runnable start) {
+    try {
+      start.run();
+    } catch (OutOfMemoryError noThread) {
+      synchronized (FAILED_STARTS) {
+        if (FAILED_STARTS.isEmpty()) {
+          after(RETRY_MILLIS, TimeUnit.MILLISECONDS).execute(() -> retryStarts(noThread));
+        }
+        FAILED_STARTS.add(start);
+      }
+    }
+  }
+
+  /** Repeats the failed starts in order, and logs the given cause if it is not null. */
+  private static void retryStarts(@Nullable OutOfMemoryError cause) {
+    if (cause != null) {
+      AsyncLogger.of(Daemons.class)
+          .log(
+              System.Logger.Level.WARNING,
+              "cannot start a thread; retrying: " + cause.getMessage());
+    }
+    synchronized (FAILED_STARTS) {
+      try {
+        while (!FAILED_STARTS.isEmpty()) {
+          FAILED_STARTS.element().run();
+          FAILED_STARTS.remove();
+        }
+      } catch (OutOfMemoryError stillNoThread) {
+        after(RETRY_MILLIS, TimeUnit.MILLISECONDS).execute(() -> retryStarts(null));
+      }
+    }
+  }
+
+  /** Keeps the timer's thread until a future completes, so that it exists when no other can. */
+  public static void keepTimerUntil(CompletableFuture<?> end) {
+    Future<?> never = TIMER.schedule(() -> {}, Long.MAX_VALUE, TimeUnit.DAYS);
+    var unused = end.whenComplete((result, failure) -> never.cancel(false));
   }
 
   /** Waits for a thread to end. An interrupt ends the wait, and the interrupt status stays set. */

@@ -57,7 +57,7 @@ public final class DroppingExecutor {
     dropped = 0;
     notifyAll();
     if (!running) {
-      Daemons.named(threadName).newThread(this::run).start();
+      Daemons.startOrRetry(Daemons.named(threadName).newThread(this::run)::start);
       running = true;
     }
     return true;

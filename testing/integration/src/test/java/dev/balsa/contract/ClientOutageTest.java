@@ -24,11 +24,13 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -137,6 +139,33 @@ class ClientOutageTest {
         assertThat(restored.map("other", String.class).all()).isEmpty();
         assertThat(restored.lock("released").tryLock()).isTrue();
         restored.lock("released").unlock();
+      }
+    }
+  }
+
+  @Test
+  void registrationsOfManyMapsOutlastAnOutageOnFewThreads(@TempDir Path directory)
+      throws Exception {
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve());
+    MemberConfig cluster = MemberConfig.at("127.0.0.1:" + Ports.reserve());
+    try (Balsa client =
+        ContractSuite.client(List.of(address))
+            .requestTimeout(Duration.ofSeconds(2))
+            .lazy(true)
+            .connect()) {
+      List<Registration<Integer>> all =
+          IntStream.range(0, 300)
+              .mapToObj(i -> client.map("m" + i, Integer.class).registerInBackground("k", i))
+              .toList();
+      long busy =
+          Thread.getAllStackTraces().values().stream()
+              .filter(stack -> Arrays.toString(stack).contains("RegisteredKeys"))
+              .count();
+      assertThat(busy).isLessThan(50);
+      try (EmbeddedMember member = cluster.directory(directory).start(1);
+          var _ = ClientPort.open(member, address)) {
+        Await.until("all entries exist", () -> all.stream().allMatch(each -> each.hold() != null));
+        all.forEach(Registration::close);
       }
     }
   }

@@ -2,6 +2,7 @@ package dev.balsa.node.sessions;
 
 import dev.balsa.log.Daemons;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +20,14 @@ final class TickerThread implements SessionTicker {
   @Override
   public void start(Runnable tick) {
     if (thread == null) {
-      thread = new ScheduledThreadPoolExecutor(1, Daemons.named(name));
-      var unused =
-          thread.scheduleWithFixedDelay(tick, pauseMillis, pauseMillis, TimeUnit.MILLISECONDS);
+      // A start that has to be retried may come after the stop.
+      var pool = new ScheduledThreadPoolExecutor(1, Daemons.named(name), new DiscardPolicy());
+      thread = pool;
+      Daemons.startOrRetry(() -> {
+        pool.prestartCoreThread();
+        var unused =
+            pool.scheduleWithFixedDelay(tick, pauseMillis, pauseMillis, TimeUnit.MILLISECONDS);
+      });
     }
   }
 

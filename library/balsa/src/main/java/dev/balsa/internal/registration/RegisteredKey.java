@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One key of a {@link RegisteredKeys}, and the writes that bring it to its intended state. Only the
- * thread of that object sends them. A method that sends a write returns an action that waits for
- * the response, and throws if the write has to be retried.
+ * current task of that object sends them. A method that sends a write returns an action that waits
+ * for the response, and throws if the write has to be retried.
  */
 final class RegisteredKey {
   /*

@@ -16,6 +16,7 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.Registration;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -23,13 +24,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that an instance has registered in one map. They share one watch, which finds the keys
- * that need a write, and one thread, which exists only while there are such keys. Thread-safe.
+ * that need a write. The instance's workers write those, one batch at a time. Thread-safe.
  */
 public final class RegisteredKeys extends KeyCache {
   private static final System.Logger LOGGER = AsyncLogger.of(Registration.class);
@@ -37,7 +37,7 @@ public final class RegisteredKeys extends KeyCache {
   /** The maximum number of writes in flight. */
   private static final int BATCH_KEYS_MAX = 256;
 
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final Duration PAUSE = Duration.ofMillis(500);
 
   private record Id(Bytes prefix) {}
 
@@ -106,8 +106,7 @@ public final class RegisteredKeys extends KeyCache {
       }
       if (!isWriting) {
         isWriting = true;
-        // A virtual thread could starve while the application keeps all carrier threads busy.
-        context.threads().start("balsa-registrations", this::run);
+        writeLater(/* hasWarned= */ false);
       }
     }
     return key.settled;
@@ -157,8 +156,11 @@ public final class RegisteredKeys extends KeyCache {
     var unused = endAll(Failures.convert(cause));
   }
 
-  private void run() {
-    boolean hasWarned = false;
+  private void writeLater(boolean hasWarned) {
+    context.requests().workers().execute(() -> writeBatches(hasWarned));
+  }
+
+  private void writeBatches(boolean hasWarned) {
     for (List<RegisteredKey> batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
       RuntimeException failure = write(batch);
       synchronized (this) {
@@ -173,8 +175,8 @@ public final class RegisteredKeys extends KeyCache {
         LOGGER.log(
             isLasting && !hasWarned ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG,
             "retrying registrations in " + range().key().utf8() + ": " + failure.getMessage());
-        hasWarned |= isLasting;
-        pause();
+        context.threads().schedule(PAUSE, () -> writeLater(hasWarned || isLasting));
+        return;
       }
     }
   }
@@ -187,14 +189,6 @@ public final class RegisteredKeys extends KeyCache {
     isWriting = !batch.isEmpty();
     isUnavailable &= isWriting;
     return batch;
-  }
-
-  private void pause() {
-    try {
-      context.threads().await(context.requests().backend().stopped(), PAUSE_NANOS);
-    } catch (InterruptedException interrupted) {
-      fail(new IllegalStateException("interrupted while registering in " + range().key().utf8()));
-    }
   }
 
   /** Sends one write for each key, and waits. Returns a failure that needs a retry, or null. */

@@ -82,8 +82,14 @@ public interface ApplicationThreads extends NanoClock {
    */
   default void onHoldReported() {}
 
-  /** Starts a daemon thread that may block, and that the application's threads cannot starve. */
+  /**
+   * Starts a daemon thread that may block, and that the application's threads cannot starve. If the
+   * process cannot have another thread now, it starts later.
+   */
   Thread start(String name, Runnable task);
+
+  /** Keeps what {@link #schedule} and {@link #start} need until a future completes. */
+  default void reserveUntil(CompletableFuture<?> end) {}
 
   /** Runs a task that must not block after a delay. */
   void schedule(Duration delay, Runnable task);

@@ -140,13 +140,13 @@ public final class RealThreads implements ApplicationThreads {
 
   @Override
   public Executor readers() {
-    return task -> READERS.execute(inContext(task));
+    return task -> Daemons.startOrRetry(() -> READERS.execute(inContext(task)));
   }
 
   @Override
   public Thread start(String name, Runnable task) {
     Thread thread = Daemons.named(name, contextLoader).newThread(task);
-    thread.start();
+    Daemons.startOrRetry(thread::start);
     return thread;
   }
 
@@ -158,6 +158,11 @@ public final class RealThreads implements ApplicationThreads {
   @Override
   public void schedule(Duration delay, Runnable task) {
     Daemons.after(delay.toNanos(), TimeUnit.NANOSECONDS).execute(task);
+  }
+
+  @Override
+  public void reserveUntil(CompletableFuture<?> end) {
+    Daemons.keepTimerUntil(end);
   }
 
   @Override

@@ -38,4 +38,22 @@ class CompletionExecutorTest {
   void blockedCallbacksDelayNoOtherAndUseLimitedPlatformThreads() {
     assertBlockedTasksAllStart(RealThreads.INSTANCE.callbacks(), RealThreads.PLATFORM_THREADS_MAX);
   }
+
+  @Test
+  void tasksThatBlockWithoutParkingAllStart() {
+    Executor executor = new CompletionExecutor("test", 100);
+    Queue<Thread> threads = new ConcurrentLinkedQueue<>();
+    Object monitor = new Object();
+    synchronized (monitor) {
+      for (int i = 0; i < 20; i++) {
+        executor.execute(() -> {
+          threads.add(Thread.currentThread());
+          synchronized (monitor) {
+            threads.remove(Thread.currentThread());
+          }
+        });
+      }
+      Await.until("every task has started", () -> threads.size() == 20);
+    }
+  }
 }
