@@ -160,9 +160,9 @@ public interface ClientBuilder {
    *
    * @return the client, which the caller must close
    * @throws dev.balsa.exception.BalsaStartException if no endpoint responds within the request
-   *     timeout, a TLS file is invalid, the login fails, or {@link #requireExactlyOnce} is not
-   *     satisfied. A {@linkplain #lazy lazy} client throws it only for its own TLS settings and
-   *     libraries
+   *     timeout, endpoints belong to different clusters, a TLS file is invalid, the login fails, or
+   *     {@link #requireExactlyOnce} is not satisfied. A {@linkplain #lazy lazy} client throws it
+   *     only for its own TLS settings and libraries
    */
   Balsa connect();
 }

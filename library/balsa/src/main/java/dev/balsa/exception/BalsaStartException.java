@@ -18,7 +18,10 @@ public final class BalsaStartException extends BalsaException {
     ADDRESS_UNUSABLE,
     /** A running member has locked the data directory. */
     DIRECTORY_LOCKED,
-    /** The data directory belongs to another cluster or another member. */
+    /**
+     * The data directory belongs to another cluster or another member, or a client's endpoints
+     * belong to different clusters.
+     */
     IDENTITY_MISMATCH,
     /**
      * The member list does not match the cluster's membership. The list only provides addresses; it

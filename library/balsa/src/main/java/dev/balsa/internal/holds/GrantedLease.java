@@ -218,7 +218,8 @@ public final class GrantedLease {
             .thenAccept(ttlSeconds -> {
               if (ttlSeconds <= 0) {
                 lose(NOT_FOUND);
-              } else if (isValid()) {
+              } else if (ttlSeconds >= sent.ttlSeconds() && isValid()) {
+                // A proxy that cannot renew the lease reports its remaining time instead.
                 extend(sent);
               }
             });

@@ -45,6 +45,7 @@ final class EtcdWrites implements Writes {
   private final Lazy<Long> epoch;
 
   private long epochLease;
+  private boolean isRetired;
 
   EtcdWrites(FailoverConnection connection, EventLoop loop, Bytes epochKey) {
     this.connection = connection;
@@ -107,8 +108,8 @@ final class EtcdWrites implements Writes {
 
   private void send(
       Request request, Deadline deadline, int attempts, CompletableFuture<Response> end) {
-    if (deadline.hasExpired()) {
-      end.completeExceptionally(queuedTooLong());
+    if (deadline.hasExpired() || isRetired) {
+      end.completeExceptionally(isRetired ? replaced() : queuedTooLong());
       return;
     }
     epoch.get(
@@ -231,6 +232,17 @@ final class EtcdWrites implements Writes {
             + ", which guards every write to etcd; grant the client's role readwrite permission"
             + " on the prefix /lease/",
         failure);
+  }
+
+  /** Rejects the writes that have not been sent, which those of a successor could overtake. */
+  void retire() {
+    isRetired = true;
+  }
+
+  static RejectedException replaced() {
+    return new RejectedException(
+        RejectedException.Reason.UNAVAILABLE,
+        "the cluster was replaced before the write was sent to it; it is safe to retry");
   }
 
   private RejectedException queuedTooLong() {

@@ -25,6 +25,7 @@ import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.agents.Quota;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * The backend of a client. Thread-safe.
  *
  * <p>The first write selects the protocol: {@link SessionWrites} if the server has the {@code
- * balsa.Session} service, and otherwise {@link EtcdWrites}. Reads, leases and watches use etcd's
- * API in both cases.
+ * balsa.Session} service, and otherwise {@link EtcdWrites}. It is selected again if the other kind
+ * of cluster may have taken over. Reads, leases and watches use etcd's API in both cases.
  */
 public final class RemoteBackend implements Backend {
   /** The maximum number of pending requests. Lease renewals do not count. */
@@ -76,6 +77,39 @@ public final class RemoteBackend implements Backend {
     this.connection = new FailoverConnection(transport, threads, loop, settings);
     this.watches = new RemoteWatches(connection, loop);
     this.writes = new Lazy<>(loop, this::selectProtocol);
+    connection.onClusterChange(this::clusterChanged);
+  }
+
+  private void clusterChanged() {
+    watches.restored();
+    // A session outlives a restore of Balsa, and finds out by itself if the new cluster is etcd.
+    if (writes.peek() instanceof EtcdWrites former) {
+      former.retire();
+      writes.invalidate(former);
+    }
+  }
+
+  /** Sends a write, and gives up the session if the server turns out to have no sessions. */
+  private CompletableFuture<Response> write(
+      Writes protocol, Request request, Bytes encoded, Deadline deadline) {
+    return protocol
+        .write(request, encoded, deadline)
+        .exceptionally(thrown -> {
+          RuntimeException failure = EventLoop.cause(thrown);
+          if (!(failure instanceof NotDone notDone)
+              || stopped.isDone()
+              || (notDone.reason() != NotDone.Reason.OLDER_MEMBER
+                  && notDone.reason() != NotDone.Reason.STOPPED)) {
+            throw failure;
+          }
+          loop.execute(() -> {
+            if (protocol.equals(writes.peek())) {
+              writes.invalidate(protocol);
+              var unused = protocol.close();
+            }
+          });
+          throw EtcdWrites.replaced();
+        });
   }
 
   /** Returns one of the client's own keys, all of which have a lease. */
@@ -177,7 +211,7 @@ public final class RemoteBackend implements Backend {
         () ->
             submitWrite(
                 encoded.length(),
-                (protocol, deadline) -> protocol.write(request, encoded, deadline)));
+                (protocol, deadline) -> write(protocol, request, encoded, deadline)));
   }
 
   @Override
@@ -265,10 +299,13 @@ public final class RemoteBackend implements Backend {
   @Override
   public CompletableFuture<Long> renew(long lease) {
     CompletableFuture<Long> result = new CompletableFuture<>();
+    FailoverConnection.Call<Long> renewal = (to, millis) -> to.renewLease(lease, millis);
     loop.execute(() ->
         loop.when(
-            connection
-                .attemptRenewal((to, millis) -> to.renewLease(lease, millis))
+            // No hold depends on a timer, so its renewal is no reason to fail over early.
+            (LeaseGrantRequest.isTimer(lease)
+                    ? connection.attempt(renewal, connection.attemptMillis())
+                    : connection.attemptRenewal(renewal))
                 .thenCompose(ttlSeconds ->
                     ttlSeconds <= 0
                             || LeaseGrantRequest.isTimer(lease)

@@ -24,6 +24,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  * to the event loop, except for the methods of {@link Watch}.
  */
 final class RemoteWatches {
+  /** The reasons with which etcd's proxy rejects a watcher while it cannot use the cluster. */
+  private static final Pattern OUTAGE =
+      Pattern.compile("no leader|leader changed|timed out|server stopped|code = Unavailable");
+
   private final FailoverConnection connection;
   private final EventLoop loop;
   private final Set<RemoteWatch> watches = new LinkedHashSet<>();
@@ -49,7 +54,6 @@ final class RemoteWatches {
   RemoteWatches(FailoverConnection connection, EventLoop loop) {
     this.connection = connection;
     this.loop = loop;
-    connection.onClusterChange(this::restored);
   }
 
   /** Starts a watch. Thread-safe. */
@@ -72,7 +76,7 @@ final class RemoteWatches {
   }
 
   /** Restarts all watches at the current revision, because the history has been replaced. */
-  private void restored() {
+  void restored() {
     restores.incrementAndGet();
     reachedRevision = 0;
     watches.forEach(watch -> watch.hasGap = true);
@@ -338,6 +342,7 @@ final class RemoteWatches {
     /** Handles a watcher that the server has ended. etcd's API gives the reason only as text. */
     private void ended(RemoteWatch watch, String reason) {
       if (reason.isEmpty()
+          || OUTAGE.matcher(reason).find()
           || reason.contains(KvError.INVALID_AUTH_TOKEN.text())
           || reason.contains(KvError.AUTH_OLD_REVISION.text())) {
         reopen();

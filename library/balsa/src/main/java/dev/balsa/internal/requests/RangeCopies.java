@@ -29,6 +29,7 @@ final class RangeCopies {
 
   private final Requests requests;
   private final Map<RangeRequest, RangeCopy> copies = new ConcurrentHashMap<>();
+  private volatile int restores;
 
   RangeCopies(Requests requests) {
     this.requests = requests;
@@ -36,6 +37,12 @@ final class RangeCopies {
 
   /** Returns the copy of a structure, which loads itself on its first read. */
   RangeCopy of(RangeRequest structure) {
+    int now = requests.backend().restores();
+    if (restores != now) {
+      // A copy without a watch, such as one that was too large, has not been told.
+      copies.values().forEach(RangeCopy::close);
+      restores = now;
+    }
     RangeCopy known = copies.get(structure);
     if (known != null) {
       return known;

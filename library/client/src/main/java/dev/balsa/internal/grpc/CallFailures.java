@@ -49,10 +49,14 @@ final class CallFailures {
     return new TransportException(kind, message, failure);
   }
 
-  /** The gRPC layer of the server rejected the request, or that of the client the response. */
+  /**
+   * The gRPC layer of the server or of a proxy rejected the request, or that of the client the
+   * response.
+   */
   private static boolean exceedsMessageSize(ClientException failure) {
     return failure.code() == Status.Code.RESOURCE_EXHAUSTED
         && (failure.reason().startsWith("grpc: received message larger than max")
+            || failure.reason().startsWith("trying to send message larger than max")
             || failure.reason().startsWith("gRPC message exceeds maximum size"));
   }
 

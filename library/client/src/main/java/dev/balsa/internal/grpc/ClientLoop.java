@@ -62,7 +62,8 @@ final class ClientLoop implements ClientInterceptor, AutoCloseable {
     channel
         .eventLoopGroup(loops.group())
         .channelType(loops.channelType())
-        .offloadExecutor(lookUp -> Daemons.named("balsa-client-resolver").newThread(lookUp).start())
+        .offloadExecutor(lookUp ->
+            Daemons.startOrRetry(Daemons.named("balsa-client-resolver").newThread(lookUp)::start))
         .intercept(this);
   }
 

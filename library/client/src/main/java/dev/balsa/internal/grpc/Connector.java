@@ -41,6 +41,7 @@ final class Connector {
 
   private final EtcdClient client;
   private final ClientLoop loop;
+  private final EndpointCheck endpoints;
   private final @Nullable EndpointDiscovery discovery;
   private final @Nullable Supplier<Credentials> credentials;
   private final Duration requestTimeout;
@@ -53,11 +54,13 @@ final class Connector {
   Connector(
       EtcdClient client,
       ClientLoop loop,
+      EndpointCheck endpoints,
       @Nullable EndpointDiscovery discovery,
       @Nullable Supplier<Credentials> credentials,
       Duration requestTimeout) {
     this.client = client;
     this.loop = loop;
+    this.endpoints = endpoints;
     this.discovery = discovery;
     this.credentials = credentials;
     this.requestTimeout = requestTimeout;
@@ -146,7 +149,8 @@ final class Connector {
             "Cannot connect: a library is missing or incompatible ("
                 + (each.getMessage() == null ? each.getCause() : each)
                 + "). The client requires grpc-java 1.69 or later, protobuf 3.25 or later, and"
-                + " Netty 4.1 or 4.2, with one version for all jars of each.",
+                + " Netty 4.1 or 4.2, with one version for all jars of each. For Netty, import"
+                + " io.netty:netty-bom in your build.",
             each);
       }
     }
@@ -188,6 +192,7 @@ final class Connector {
         }
         MemberListResponse members =
             client.call(Rpc.MEMBER_LIST, MemberListRequest.getDefaultInstance(), until(deadline));
+        endpoints.run();
         if (discovery != null) {
           discovery.start(members);
         }

@@ -190,22 +190,25 @@ public final class GrpcClientBuilder implements ClientBuilder {
     // A frozen endpoint must leave time for others, both within a request and within the TTL.
     Duration share = Collections.min(List.of(requestTimeout, leaseTtl)).dividedBy(5);
     var loop = ClientLoop.start();
-    var client =
-        new EtcdClient(
-            addresses,
-            ClientSettings.DEFAULT
-                .withSingleConnection()
-                .withChannelSetup(loop::attach)
-                .withoutRetryAfter()
-                .withTlsSupplier(contexts)
-                .withRequestTimeout(requestTimeout)
-                .withConnectTimeout(Collections.max(List.of(share, Duration.ofSeconds(1)))),
-            loop::after);
+    ClientSettings settings =
+        ClientSettings.DEFAULT
+            .withSingleConnection()
+            .withChannelSetup(loop::attach)
+            .withoutRetryAfter()
+            .withTlsSupplier(contexts)
+            .withRequestTimeout(requestTimeout)
+            .withConnectTimeout(Collections.max(List.of(share, Duration.ofSeconds(1))));
+    var client = new EtcdClient(addresses, settings, loop::after);
+    var check =
+        new EndpointCheck(
+            addresses.stream().distinct().toList(),
+            address -> new EtcdClient(List.of(address), settings, loop::after),
+            Collections.min(List.of(settings.connectTimeout(), Duration.ofSeconds(5))));
     // A member without a leader then rejects calls and ends streams, instead of letting them wait.
     client.setMetadata("hasleader", "true");
     var discovery =
         discoverEndpoints ? new EndpointDiscovery(client, loop, addresses, contexts != null) : null;
-    return new Connector(client, loop, discovery, credentials, requestTimeout);
+    return new Connector(client, loop, check, discovery, credentials, requestTimeout);
   }
 
   private @Nullable Supplier<SSLContext> loadTls() {

@@ -49,7 +49,7 @@ final class GrpcTransport implements ClientTransport {
 
   /** A platform thread, because the application may have pinned all carrier threads. */
   private static final Executor NEW_THREAD =
-      task -> Daemons.named("balsa-client-watch").newThread(task).start();
+      task -> Daemons.startOrRetry(Daemons.named("balsa-client-watch").newThread(task)::start);
 
   private final EtcdClient client;
   private final ClientLoop loop;

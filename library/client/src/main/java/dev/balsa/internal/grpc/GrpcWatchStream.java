@@ -5,7 +5,6 @@ import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.RangeRequest;
-import dev.balsa.etcd.rpc.WatchCancelRequest;
 import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
@@ -14,8 +13,6 @@ import dev.balsa.internal.remote.TransportException;
 import dev.balsa.internal.remote.WatchReceiver;
 import dev.balsa.kv.requests.KvError;
 import io.grpc.SynchronizationContext;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -27,7 +24,7 @@ final class GrpcWatchStream implements ClientTransport.WatchStream {
   private final Consumer<WatchResponse> checkCluster;
   private final Executor background;
   private final AsyncStream<WatchRequest> stream;
-  private final Queue<WatchCreateRequest> unanswered = new ConcurrentLinkedQueue<>();
+  private final WatchIds ids;
 
   /** Serializes the calls of the receiver without a lock, and guards {@link #ended}. */
   private final SynchronizationContext deliveries =
@@ -52,6 +49,7 @@ final class GrpcWatchStream implements ClientTransport.WatchStream {
     this.checkCluster = checkCluster;
     this.background = background;
     stream = client.streamAsync(Rpc.WATCH, response -> deliver(() -> onResponse(response)));
+    ids = new WatchIds(stream::send);
     stream
         .completion()
         .whenComplete((done, failure) ->
@@ -61,17 +59,12 @@ final class GrpcWatchStream implements ClientTransport.WatchStream {
 
   @Override
   public void create(dev.balsa.kv.watch.WatchRequest request) {
-    WatchCreateRequest create = EtcdRequests.watch(request);
-    synchronized (stream) {
-      unanswered.add(create);
-      stream.send(WatchRequest.newBuilder().setCreateRequest(create).build());
-    }
+    ids.create(EtcdRequests.watch(request));
   }
 
   @Override
   public void cancel(long watchId) {
-    var cancel = WatchCancelRequest.newBuilder().setWatchId(watchId);
-    stream.send(WatchRequest.newBuilder().setCancelRequest(cancel).build());
+    ids.cancel(watchId);
   }
 
   @Override
@@ -99,12 +92,13 @@ final class GrpcWatchStream implements ClientTransport.WatchStream {
 
   private void onResponse(WatchResponse response) {
     checkCluster.accept(response);
-    long id = response.getWatchId();
+    long id = ids.clientId(response.getWatchId());
     long revision = response.getHeader().getRevision();
     if (response.getCreated()) {
-      WatchCreateRequest request = unanswered.remove();
+      WatchCreateRequest request =
+          response.getCanceled() ? ids.rejected() : ids.created(response.getWatchId());
       if (!response.getCanceled()) {
-        receiver.onCreated(id, revision);
+        receiver.onCreated(request.getWatchId(), revision);
       } else if (mayBeCausedByToken(response.getCancelReason())) {
         checkPermission(request, response.getCancelReason());
         return;

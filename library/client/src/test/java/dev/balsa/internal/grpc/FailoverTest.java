@@ -126,7 +126,11 @@ class FailoverTest {
     try (LocalCluster other = LocalCluster.start(1, etcd(), directory)) {
       var builder = new GrpcClientBuilder();
       builder.endpoints(cluster.member(leader).endpoint(), other.member(1).endpoint());
+      // The client would refuse the endpoints if both clusters were running when it connects.
+      other.kill(1);
       try (ClientTransport transport = builder.connector().openTransport()) {
+        other.startAll();
+        other.awaitLeader();
         Await.result(transport.call(RangeRequest.of(KEY), Await.LONG_MILLIS));
         transport.failOver();
         assertThat(Await.failure(transport.call(RangeRequest.of(KEY), Await.LONG_MILLIS)))

@@ -117,6 +117,9 @@ final class UnaryCall<Q extends Message, R extends Message> {
     CallAttempt attempt = new CallAttempt(endpoint, rpc, isWrite);
     Metadata headers = client.headers(rpc);
     token = headers.get(Headers.TOKEN);
+    // etcd's proxy ends a stream that is half-closed, without answering its pending requests.
+    boolean isStream = !rpc.descriptor().getType().clientSendsOneMessage();
+    CompletableFuture<Boolean> answered = new CompletableFuture<>();
     ClientCall.Listener<R> listener =
         new ClientCall.Listener<>() {
           private @Nullable R response;
@@ -124,10 +127,17 @@ final class UnaryCall<Q extends Message, R extends Message> {
           @Override
           public void onMessage(R message) {
             response = message;
+            if (isStream) {
+              answered.complete(true);
+              succeeded(endpoint, message, new Metadata());
+            }
           }
 
           @Override
           public void onClose(Status status, Metadata trailers) {
+            if (answered.isDone()) {
+              return;
+            }
             if (status.isOk() && response != null) {
               succeeded(endpoint, response, trailers);
             } else {
@@ -146,7 +156,11 @@ final class UnaryCall<Q extends Message, R extends Message> {
     }
     call.request(1);
     call.sendMessage(request);
-    call.halfClose();
+    if (isStream) {
+      var unused = answered.thenRun(call::halfClose);
+    } else {
+      call.halfClose();
+    }
   }
 
   /** A read leaves time for the remaining endpoints. A write that timed out cannot be resent. */
