@@ -18,6 +18,7 @@ import dev.balsa.testing.SystemTest;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +124,9 @@ class ApplicationThreadsTest {
             BlockingTask.class,
             withoutResult,
             long.class,
-            2L);
+            2L,
+            Duration.class,
+            Duration.ofHours(1));
     Object[] arguments =
         Stream.of(method.getParameterTypes()).map(type -> special.getOrDefault(type, 1)).toArray();
     CompletableFuture<?> response = (CompletableFuture<?>) method.invoke(target, arguments);

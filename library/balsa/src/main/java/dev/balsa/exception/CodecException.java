@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when a value cannot be encoded or decoded. A write whose argument cannot be encoded has no
- * effect. If only the result of a write cannot be decoded, such as a previous value or the result
- * of a state machine's command, the write has taken effect.
+ * effect. Nor has a call that cannot decode the value that it would replace or remove. If the
+ * result of a state machine's command cannot be decoded, the command has taken effect.
  */
 public final class CodecException extends BalsaException {
   private static final long serialVersionUID = 1;

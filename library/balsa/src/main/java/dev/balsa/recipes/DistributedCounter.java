@@ -58,11 +58,26 @@ public interface DistributedCounter {
   long get();
 
   /**
+   * Starts {@link #get()} without waiting for it.
+   *
+   * @return a future for the result
+   */
+  CompletableFuture<Long> getAsync();
+
+  /**
    * Sets the counter.
    *
    * @param value the new value
    */
   void set(long value);
+
+  /**
+   * Starts {@link #set(long)} without waiting for it.
+   *
+   * @param value the new value
+   * @return a future that completes when the write is committed
+   */
+  CompletableFuture<@Nullable Void> setAsync(long value);
 
   /**
    * Atomically sets the counter if it has the expected value.
@@ -73,8 +88,24 @@ public interface DistributedCounter {
    */
   boolean compareAndSet(long expected, long update);
 
+  /**
+   * Starts {@link #compareAndSet(long, long)} without waiting for it.
+   *
+   * @param expected the expected value
+   * @param update the new value
+   * @return a future for the result
+   */
+  CompletableFuture<Boolean> compareAndSetAsync(long expected, long update);
+
   /** Deletes the counter from the cluster, which resets it to 0. */
   void clear();
+
+  /**
+   * Starts {@link #clear()} without waiting for it.
+   *
+   * @return a future that completes when the write is committed
+   */
+  CompletableFuture<@Nullable Void> clearAsync();
 
   /**
    * Returns a view of this counter whose reads and writes are part of a transaction.

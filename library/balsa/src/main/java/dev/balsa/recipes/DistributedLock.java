@@ -120,8 +120,9 @@ public interface DistributedLock extends Lock {
    * Decrements the hold count, and releases the lock like {@link Hold#close} if it reaches zero.
    *
    * <p>In a {@code finally} block, an exception from this method replaces that of the {@code try}
-   * block, such as the failure of a write during the outage that ended the lock. If you need the
-   * outcome of the work, use {@link #acquire} in a try-with-resources statement.
+   * block. If a request of this thread has failed under the lock, such as a write during the outage
+   * that ended it, the last such failure is therefore the cause. To keep an exception of other
+   * code, use {@link #acquire} in a try-with-resources statement.
    *
    * @throws IllegalMonitorStateException if the current thread has not locked this lock
    * @throws dev.balsa.exception.HoldEndedException if the count reaches zero and the lock was lost,

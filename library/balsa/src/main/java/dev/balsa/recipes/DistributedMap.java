@@ -1,5 +1,6 @@
 package dev.balsa.recipes;
 
+import dev.balsa.exception.CodecException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -57,6 +58,14 @@ public interface DistributedMap<K, V> {
   boolean containsKey(K key);
 
   /**
+   * Starts {@link #containsKey(Object)} without waiting for it.
+   *
+   * @param key the key
+   * @return a future for the result
+   */
+  CompletableFuture<Boolean> containsKeyAsync(K key);
+
+  /**
    * Sets the value of a key, and removes any time to live.
    *
    * @param key the key
@@ -68,9 +77,9 @@ public interface DistributedMap<K, V> {
    * Sets the value of a key for a limited time. The cluster removes the entry no earlier than the
    * time to live after this call began, and normally up to 2 seconds plus 1% later. Time without a
    * leader does not count, and on etcd, the time to live starts again whenever the cluster elects a
-   * leader. {@link #compute(Object, UnaryOperator)} keeps the time to live, and any other write of
-   * the key replaces or removes it. If the time elapses before the write is applied, the write may
-   * just remove the key.
+   * leader. {@link #compute(Object, UnaryOperator)}, {@link #compareAndSetKeepingTtl} and {@link
+   * #replaceKeepingTtl} keep the time to live, and any other write of the key replaces or removes
+   * it. If the time elapses before the write is applied, the write may just remove the key.
    *
    * @param key the key
    * @param value the value
@@ -121,6 +130,17 @@ public interface DistributedMap<K, V> {
   CompletableFuture<@Nullable Void> putAsync(K key, V value);
 
   /**
+   * Starts {@link #put(Object, Object, Duration)} without waiting for it.
+   *
+   * @param key the key
+   * @param value the value
+   * @param timeToLive the minimum lifetime of the entry; positive and at most 100 years
+   * @return a future that completes when the write is committed
+   * @throws IllegalArgumentException if the time to live is out of range
+   */
+  CompletableFuture<@Nullable Void> putAsync(K key, V value, Duration timeToLive);
+
+  /**
    * Atomically sets the values of several keys.
    *
    * @param entries the entries; at most the cluster's limit for one transaction, 128 by default
@@ -160,7 +180,19 @@ public interface DistributedMap<K, V> {
   CompletableFuture<@Nullable V> putIfAbsentAsync(K key, V value);
 
   /**
-   * Sets the value of a key if the key is present.
+   * Starts {@link #putIfAbsent(Object, Object, Duration)} without waiting for it.
+   *
+   * @param key the key
+   * @param value the value
+   * @param timeToLive the minimum lifetime of the entry; positive and at most 100 years
+   * @return a future for the result
+   * @throws IllegalArgumentException if the time to live is out of range
+   */
+  CompletableFuture<@Nullable V> putIfAbsentAsync(K key, V value, Duration timeToLive);
+
+  /**
+   * Sets the value of a key if the key is present, and removes any time to live. If the previous
+   * value cannot be decoded, nothing changes.
    *
    * @param key the key
    * @param value the value
@@ -169,7 +201,58 @@ public interface DistributedMap<K, V> {
   @Nullable V replace(K key, V value);
 
   /**
-   * Atomically sets the value of a key if it has the expected value or is absent as expected.
+   * Starts {@link #replace(Object, Object)} without waiting for it.
+   *
+   * @param key the key
+   * @param value the value
+   * @return a future for the result
+   */
+  CompletableFuture<@Nullable V> replaceAsync(K key, V value);
+
+  /**
+   * Like {@link #replace(Object, Object)}, but sets a time to live, as specified by {@link
+   * #put(Object, Object, Duration)}.
+   *
+   * @param key the key
+   * @param value the value
+   * @param timeToLive the minimum lifetime of the entry; positive and at most 100 years
+   * @return the previous value, or null if the key is absent
+   * @throws IllegalArgumentException if the time to live is out of range
+   */
+  @Nullable V replace(K key, V value, Duration timeToLive);
+
+  /**
+   * Starts {@link #replace(Object, Object, Duration)} without waiting for it.
+   *
+   * @param key the key
+   * @param value the value
+   * @param timeToLive the minimum lifetime of the entry; positive and at most 100 years
+   * @return a future for the result
+   * @throws IllegalArgumentException if the time to live is out of range
+   */
+  CompletableFuture<@Nullable V> replaceAsync(K key, V value, Duration timeToLive);
+
+  /**
+   * Like {@link #replace(Object, Object)}, but the entry keeps its time to live, if it has one.
+   *
+   * @param key the key
+   * @param value the value
+   * @return the previous value, or null if the key is absent
+   */
+  @Nullable V replaceKeepingTtl(K key, V value);
+
+  /**
+   * Starts {@link #replaceKeepingTtl(Object, Object)} without waiting for it.
+   *
+   * @param key the key
+   * @param value the value
+   * @return a future for the result
+   */
+  CompletableFuture<@Nullable V> replaceKeepingTtlAsync(K key, V value);
+
+  /**
+   * Atomically sets the value of a key if it has the expected value or is absent as expected, and
+   * removes any time to live.
    *
    * @param key the key
    * @param expected the expected value, or null to expect an absent key
@@ -177,6 +260,63 @@ public interface DistributedMap<K, V> {
    * @return whether the value was set
    */
   boolean compareAndSet(K key, @Nullable V expected, V update);
+
+  /**
+   * Starts {@link #compareAndSet(Object, Object, Object)} without waiting for it.
+   *
+   * @param key the key
+   * @param expected the expected value, or null to expect an absent key
+   * @param update the new value
+   * @return a future for the result
+   */
+  CompletableFuture<Boolean> compareAndSetAsync(K key, @Nullable V expected, V update);
+
+  /**
+   * Like {@link #compareAndSet(Object, Object, Object)}, but sets a time to live, as specified by
+   * {@link #put(Object, Object, Duration)}.
+   *
+   * @param key the key
+   * @param expected the expected value, or null to expect an absent key
+   * @param update the new value
+   * @param timeToLive the minimum lifetime of the entry; positive and at most 100 years
+   * @return whether the value was set
+   * @throws IllegalArgumentException if the time to live is out of range
+   */
+  boolean compareAndSet(K key, @Nullable V expected, V update, Duration timeToLive);
+
+  /**
+   * Starts {@link #compareAndSet(Object, Object, Object, Duration)} without waiting for it.
+   *
+   * @param key the key
+   * @param expected the expected value, or null to expect an absent key
+   * @param update the new value
+   * @param timeToLive the minimum lifetime of the entry; positive and at most 100 years
+   * @return a future for the result
+   * @throws IllegalArgumentException if the time to live is out of range
+   */
+  CompletableFuture<Boolean> compareAndSetAsync(
+      K key, @Nullable V expected, V update, Duration timeToLive);
+
+  /**
+   * Like {@link #compareAndSet(Object, Object, Object)}, but the entry keeps its time to live, if
+   * it has one.
+   *
+   * @param key the key
+   * @param expected the expected value, or null to expect an absent key
+   * @param update the new value
+   * @return whether the value was set
+   */
+  boolean compareAndSetKeepingTtl(K key, @Nullable V expected, V update);
+
+  /**
+   * Starts {@link #compareAndSetKeepingTtl(Object, Object, Object)} without waiting for it.
+   *
+   * @param key the key
+   * @param expected the expected value, or null to expect an absent key
+   * @param update the new value
+   * @return a future for the result
+   */
+  CompletableFuture<Boolean> compareAndSetKeepingTtlAsync(K key, @Nullable V expected, V update);
 
   /**
    * Atomically replaces the value of a key with the result of a function. The entry keeps its time
@@ -229,6 +369,15 @@ public interface DistributedMap<K, V> {
   CompletableFuture<Boolean> removeAsync(K key);
 
   /**
+   * Starts {@link #remove(Object, Object)} without waiting for it.
+   *
+   * @param key the key
+   * @param expected the expected value
+   * @return a future for the result
+   */
+  CompletableFuture<Boolean> removeAsync(K key, V expected);
+
+  /**
    * Reads all entries in one request. Use {@link #page} for a large map.
    *
    * @return an unmodifiable snapshot, in key order
@@ -273,6 +422,13 @@ public interface DistributedMap<K, V> {
   /** {@return the number of entries} */
   long size();
 
+  /**
+   * Starts {@link #size()} without waiting for it.
+   *
+   * @return a future for the result
+   */
+  CompletableFuture<Long> sizeAsync();
+
   /** Atomically removes all entries. An empty map uses no space in the cluster. */
   void clear();
 
@@ -283,6 +439,14 @@ public interface DistributedMap<K, V> {
    * @return the value or null, and its revision
    */
   LocalRead<@Nullable V> local(K key);
+
+  /**
+   * Starts {@link #local(Object)} without waiting for it.
+   *
+   * @param key the key
+   * @return a future for the result
+   */
+  CompletableFuture<LocalRead<@Nullable V>> localAsync(K key);
 
   /**
    * Reads all entries from this process's memory. The result may be arbitrarily stale.
@@ -300,6 +464,9 @@ public interface DistributedMap<K, V> {
    * <p>{@code compute}, {@code computeIfPresent}, {@code merge} and {@code replaceAll} behave like
    * {@link #compute(Object, UnaryOperator)}. Where the JDK compares values with {@code equals}, so
    * does the view. Because it returns copies, it also matches an object with the same encoding.
+   *
+   * <p>{@code put}, {@code replace} and {@code remove} read the previous value first, and change
+   * nothing if it cannot be decoded.
    *
    * @return the view
    */
@@ -334,21 +501,35 @@ public interface DistributedMap<K, V> {
    * backup. The latest state always arrives, also after an outage, a compaction or a restore.
    *
    * <p>If the listener throws, the exception is logged, and the listener is called again with the
-   * latest state: after the next change, or a pause that grows from 0.1 to 10 seconds. An entry
-   * that cannot be decoded is logged as an error and left out. If this instance may not read the
-   * map, or the map exceeds 32 MiB or the budget of a read, {@link Subscription#terminated} fails
-   * with a {@link dev.balsa.exception.RejectedException}, which is also logged.
+   * latest state: after the next change, or a pause that grows from 0.1 to 10 seconds. While an
+   * entry cannot be decoded, the listener gets no state, and an error is logged; see {@link
+   * #follow(Consumer, Consumer)}. If this instance may not read the map, or the map exceeds 32 MiB
+   * or the budget of a read, {@link Subscription#terminated} fails with a {@link
+   * dev.balsa.exception.RejectedException}, which is also logged.
    *
-   * <p>Each subscription keeps the whole map in memory, both encoded and decoded. It decodes only
-   * the entries that have changed, so successive states share their keys and values, which you must
-   * not modify. Building a state still takes time in proportion to the number of entries. For a
-   * large map that changes often, use {@link #listen(Consumer)}.
+   * <p>Each subscription keeps the whole map in memory, both encoded and decoded. Successive states
+   * share only keys and values that cannot be modified, such as strings, numbers and records of
+   * them. Other entries are decoded for each state. Building a state takes time in proportion to
+   * the number of entries. For a large map that changes often, use {@link #listen(Consumer)}.
    *
    * @param listener receives an immutable map in key order
    * @return the subscription
    * @throws IllegalStateException if called in the body of a transaction
    */
   Subscription follow(Consumer<Map<K, V>> listener);
+
+  /**
+   * Like {@link #follow(Consumer)}, and tells the application when the listener's state has become
+   * outdated because an entry cannot be decoded. The listener is called again once every such entry
+   * has been replaced or removed.
+   *
+   * @param listener receives an immutable map in key order
+   * @param onUndecodable is called in place of the listener, once for each write that keeps it from
+   *     getting a state; the exception names the key
+   * @return the subscription
+   * @throws IllegalStateException if called in the body of a transaction
+   */
+  Subscription follow(Consumer<Map<K, V>> listener, Consumer<CodecException> onUndecodable);
 
   /**
    * Passes every later change to a listener: once, in order and one call at a time, on a background

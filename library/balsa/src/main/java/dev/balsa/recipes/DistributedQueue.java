@@ -48,10 +48,13 @@ public interface DistributedQueue<T> {
 
   /**
    * Removes the first available element, waiting as long as necessary. Delivery is at most once:
-   * the element is gone if this process dies, cannot decode it, or gets an {@link
+   * the element may be gone if this process dies or gets an {@link
    * dev.balsa.exception.UnknownOutcomeException}. An interrupt never loses an element.
    *
    * @return the element
+   * @throws dev.balsa.exception.CodecException if the element cannot be decoded; it stays in the
+   *     queue, and is delayed like a {@linkplain Delivery#close failed delivery}, so the next call
+   *     gets a later one
    * @throws InterruptedException if the thread is interrupted on entry or while waiting
    */
   T take() throws InterruptedException;

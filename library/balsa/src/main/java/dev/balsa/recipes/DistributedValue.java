@@ -1,5 +1,6 @@
 package dev.balsa.recipes;
 
+import dev.balsa.exception.CodecException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -41,15 +42,35 @@ public interface DistributedValue<T> {
   LocalRead<@Nullable T> local();
 
   /**
+   * Starts {@link #local()} without waiting for it.
+   *
+   * @return a future for the result
+   */
+  CompletableFuture<LocalRead<@Nullable T>> localAsync();
+
+  /**
    * Passes the value to a listener, at once and again after it changes, with the guarantees of
-   * {@link DistributedMap#follow}. A value that cannot be decoded is logged as an error and
-   * skipped, so the listener keeps the previous one.
+   * {@link DistributedMap#follow(Consumer)}. A value that cannot be decoded is logged as an error
+   * and skipped; see {@link #follow(Consumer, Consumer)}.
    *
    * @param listener receives the value, or an empty optional if there is none
    * @return the subscription
    * @throws IllegalStateException if called in the body of a transaction
    */
   Subscription follow(Consumer<Optional<T>> listener);
+
+  /**
+   * Like {@link #follow(Consumer)}, and tells the application when the listener's state has become
+   * outdated because the value cannot be decoded. The listener is called again once the value has
+   * been replaced or removed.
+   *
+   * @param listener receives the value, or an empty optional if there is none
+   * @param onUndecodable is called in place of the listener, once for each write that keeps it from
+   *     getting a state; the exception names the key
+   * @return the subscription
+   * @throws IllegalStateException if called in the body of a transaction
+   */
+  Subscription follow(Consumer<Optional<T>> listener, Consumer<CodecException> onUndecodable);
 
   /**
    * Sets the value.
@@ -75,6 +96,15 @@ public interface DistributedValue<T> {
    * @return whether the value was set
    */
   boolean compareAndSet(@Nullable T expected, T update);
+
+  /**
+   * Starts {@link #compareAndSet(Object, Object)} without waiting for it.
+   *
+   * @param expected the expected value, or null to expect none
+   * @param update the new value
+   * @return a future for the result
+   */
+  CompletableFuture<Boolean> compareAndSetAsync(@Nullable T expected, T update);
 
   /**
    * Atomically replaces the value with the result of a function.

@@ -11,6 +11,12 @@ package dev.balsa.recipes;
  * <p>Each generator reserves 1,000 IDs at a time, so keep it: most calls then send no request. Its
  * IDs increase, and those that it does not use are skipped.
  *
+ * <p>On a new cluster, IDs start at 1. After a restore that takes its revision from the clock, as
+ * it does by default, they continue at 1,000 times the revision, so they do not repeat those that
+ * were issued after the backup. Such IDs have at most 17 digits until 2089, and exceed
+ * 2<sup>53</sup> from September 2031. A restore that keeps revisions small, or whose clock is
+ * behind a revision that the former cluster had reached, can repeat IDs.
+ *
  * <p>Instances are thread-safe. The {@linkplain dev.balsa.recipes package documentation} describes
  * consistency, null arguments and exceptions.
  *
@@ -26,8 +32,8 @@ public interface IdGenerator {
   long next();
 
   /**
-   * Deletes the generator's state from the cluster. IDs then start at 1 again, so call this method
-   * only when no process uses the generator or its IDs.
+   * Deletes the generator's state from the cluster. IDs then start at 1 again, unless the cluster
+   * has been restored, so call this method only when no process uses the generator or its IDs.
    */
   void clear();
 }

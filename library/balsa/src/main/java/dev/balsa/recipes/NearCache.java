@@ -19,8 +19,9 @@ package dev.balsa.recipes;
  * follows its changes. It keeps the 64 most recently read copies, of up to 32 MiB each; reads of a
  * larger map go to the cluster.
  *
- * <p>Instances are thread-safe. Each keeps up to 10,000 decoded values and returns the same objects
- * to all callers, so values must be immutable.
+ * <p>Instances are thread-safe. Each keeps up to 10,000 decoded values that cannot be modified,
+ * such as strings, numbers and records of them. Any other value is decoded for each read, so a
+ * caller may modify it.
  *
  * <p>Applications must not implement this interface; a release may add methods.
  *

@@ -7,7 +7,9 @@
  * <p>The operations of data structures are linearizable, except for {@code local} reads and a
  * {@link dev.balsa.recipes.NearCache}: each sees every write that was acknowledged before it began.
  * A method whose name ends in {@code Async} returns without waiting, and its callbacks may block.
- * Asynchronous writes to the same key take effect in call order.
+ * It needs no thread while it is pending. The writes that one instance makes to a key of a map, a
+ * value or a counter take effect in call order, whether they block or not. A read does not wait for
+ * them.
  *
  * <p>Every read has a budget. A client receives at most 32 MiB or 250,000 keys in one read, and a
  * member at most a sixth of its heap, but between 16 and 256 MiB. The reads of a transaction may

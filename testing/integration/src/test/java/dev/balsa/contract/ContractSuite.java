@@ -60,7 +60,14 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ContractSuite
-    implements DataContract, TransactionContract, LockContract, StateContract, CallbackContract {
+    implements DataContract,
+        TransactionContract,
+        LockContract,
+        StateContract,
+        CallbackContract,
+        DecodingContract,
+        AsyncContract,
+        ThreadsContract {
   static final String PASSWORD = "secret";
 
   static final ClientSettings OPERATOR =
@@ -82,7 +89,11 @@ abstract class ContractSuite
    * Each deployment adds another offset to the seed, so that one run has several configurations.
    */
   ContractSuite(int seedOffset) {
-    configuration = TestConfiguration.of(Seeds.FIRST + seedOffset);
+    this(TestConfiguration.of(Seeds.FIRST + seedOffset));
+  }
+
+  ContractSuite(TestConfiguration configuration) {
+    this.configuration = configuration;
   }
 
   /** Starts a cluster, and returns the addresses of its client ports. */
@@ -171,6 +182,7 @@ abstract class ContractSuite
     var ca = SelfSignedCa.create("test", now.minusSeconds(3600), now.plusSeconds(3600));
     ca.write(file("ca.crt"));
     ca.issue("ann", "", List.of()).write(directory, "ann");
+    ca.issue("", "", List.of("localhost")).write(directory, "proxy");
     ca.issue("server", "", List.of("127.0.0.1", "localhost")).write(directory, "server");
     for (int id = 1; id <= MEMBERS_MAX; id++) {
       String uri = CertificateNames.member(MemberConfig.NAME_DEFAULT, id);
@@ -178,7 +190,7 @@ abstract class ContractSuite
     }
   }
 
-  private Path file(String name) {
+  final Path file(String name) {
     return directory.resolve(name);
   }
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** Two instances of an application that share a cluster. */
-interface Deployment {
+interface Deployment extends TwoInstances {
   /** The timeout of a call that is expected to time out. */
   Duration BRIEFLY = Duration.ofMillis(50);
 
@@ -37,10 +37,6 @@ interface Deployment {
     /** State machines, which the members must embed. */
     MACHINES
   }
-
-  Balsa first();
-
-  Balsa second();
 
   boolean has(Feature feature);
 

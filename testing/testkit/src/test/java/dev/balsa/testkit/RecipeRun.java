@@ -6,7 +6,6 @@ import static java.util.Comparator.comparingLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.Balsa;
-import dev.balsa.BalsaMember;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.LockLostException;
@@ -238,8 +237,18 @@ public final class RecipeRun implements AutoCloseable {
     return result;
   }
 
-  /** Injects the faults, then checks that every step completes and no waiter or hold remains. */
+  /** Like {@link #playWithoutFinalWrite}, and then requires that member 1 accepts writes again. */
   public void play(Step step) {
+    playWithoutFinalWrite(step);
+    eventually("member 1 accepts writes again", this::acceptsWrites);
+    cluster.settle();
+  }
+
+  /**
+   * Injects the faults, then checks that every step completes and no waiter or hold remains. A
+   * final write would hide a change that a listener gets only with the next log entry.
+   */
+  public void playWithoutFinalWrite(Step step) {
     cluster.setClientFaultRate(0.01);
     for (int host = 1; host <= HOSTS; host++) {
       startPrograms(host, step);
@@ -275,15 +284,6 @@ public final class RecipeRun implements AutoCloseable {
     eventually(
         "every waiter is served",
         () -> programs.stream().noneMatch(each -> each.isInStep && each.isAlive));
-  }
-
-  /**
-   * Returns member 1 once it has recovered from the last fault, for final checks that write. This
-   * appends a log entry, which would hide a change that is delivered only with the next entry.
-   */
-  public BalsaMember writableMember() {
-    eventually("member 1 accepts writes again", this::acceptsWrites);
-    return cluster.member(1);
   }
 
   private boolean acceptsWrites() {

@@ -3,7 +3,8 @@ package dev.balsa.internal.data;
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.requests.KeyHandle;
-import dev.balsa.internal.requests.PendingResult;
+import dev.balsa.internal.requests.KeyHandle.Expiry;
+import dev.balsa.internal.requests.KeyWrite;
 import dev.balsa.internal.requests.StoreRequests;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
@@ -25,12 +26,12 @@ public final class CounterRecipe implements DistributedCounter {
 
   @Override
   public void add(long delta) {
-    requests.writeBlind(new AddRequest(handle.key(), delta)).await();
+    handle.writeBlind(new AddRequest(handle.key(), delta)).await();
   }
 
   @Override
   public CompletableFuture<@Nullable Void> addAsync(long delta) {
-    return requests.writeBlind(new AddRequest(handle.key(), delta)).async();
+    return handle.writeBlind(new AddRequest(handle.key(), delta)).async();
   }
 
   @Override
@@ -43,31 +44,58 @@ public final class CounterRecipe implements DistributedCounter {
     return addition(delta).async();
   }
 
-  private PendingResult<?, Long> addition(long delta) {
-    return requests
+  private KeyWrite<Long> addition(long delta) {
+    return handle
         .write(new AddRequest(handle.key(), delta), AddResponse.class)
         .as(AddResponse::sum);
   }
 
   @Override
   public long get() {
-    Long value = handle.get().await();
+    return handle.get().as(CounterRecipe::orZero).await();
+  }
+
+  @Override
+  public CompletableFuture<Long> getAsync() {
+    return handle.get().as(CounterRecipe::orZero).async();
+  }
+
+  private static long orZero(@Nullable Long value) {
     return value == null ? 0 : value;
   }
 
   @Override
   public void set(long value) {
-    handle.put(value).await();
+    handle.put(value, Expiry.NEVER).await();
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> setAsync(long value) {
+    return handle.put(value, Expiry.NEVER).async();
   }
 
   @Override
   public boolean compareAndSet(long expected, long update) {
-    return handle.replaceIf(value -> (value == null ? 0 : value) == expected, update);
+    return setting(expected, update).await();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> compareAndSetAsync(long expected, long update) {
+    return setting(expected, update).async();
+  }
+
+  private KeyWrite<Boolean> setting(long expected, long update) {
+    return handle.replaceIf(value -> orZero(value) == expected, update, Expiry.NEVER);
   }
 
   @Override
   public void clear() {
-    requests.writeBlind(DeleteRangeRequest.of(handle.key())).await();
+    handle.writeBlind(DeleteRangeRequest.of(handle.key())).await();
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> clearAsync() {
+    return handle.writeBlind(DeleteRangeRequest.of(handle.key())).async();
   }
 
   @Override

@@ -2,13 +2,16 @@ package dev.balsa.internal.data;
 
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.CodecException;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.holds.RecipeContext;
 import dev.balsa.internal.registration.RegisteredKeys;
-import dev.balsa.internal.requests.ExpiryLeases;
+import dev.balsa.internal.requests.Immutable;
 import dev.balsa.internal.requests.KeyHandle;
+import dev.balsa.internal.requests.KeyHandle.Expiry;
 import dev.balsa.internal.requests.KeyLayout;
+import dev.balsa.internal.requests.KeyWrite;
 import dev.balsa.internal.requests.PendingResult;
 import dev.balsa.internal.requests.RangeIterator;
 import dev.balsa.internal.requests.Requests;
@@ -22,7 +25,6 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.RangeResponse;
-import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.LocalRead;
 import dev.balsa.recipes.MapChange;
@@ -32,7 +34,6 @@ import dev.balsa.recipes.Registration;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.recipes.Transaction;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -95,32 +96,50 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
 
   @Override
   public @Nullable V get(K key) {
-    return firstValue(read(RangeRequest.of(storeKey(key))).await());
+    return getting(key).await();
   }
 
   @Override
   public CompletableFuture<@Nullable V> getAsync(K key) {
-    return read(RangeRequest.of(storeKey(key))).<@Nullable V>as(this::firstValue).async();
+    return getting(key).async();
+  }
+
+  private PendingResult<?, @Nullable V> getting(K key) {
+    return read(RangeRequest.of(storeKey(key))).<@Nullable V>as(this::firstValue);
   }
 
   @Override
   public boolean containsKey(K key) {
-    return read(RangeRequest.of(storeKey(key)).counting()).await().count() > 0;
+    return containing(key).await();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> containsKeyAsync(K key) {
+    return containing(key).async();
+  }
+
+  private PendingResult<?, Boolean> containing(K key) {
+    return read(RangeRequest.of(storeKey(key)).counting()).as(found -> found.count() > 0);
   }
 
   @Override
   public void put(K key, V value) {
-    entry(key).put(value).await();
-  }
-
-  @Override
-  public void put(K key, V value, Duration timeToLive) {
-    entry(key).put(value, timeToLive);
+    entry(key).put(value, Expiry.NEVER).await();
   }
 
   @Override
   public CompletableFuture<@Nullable Void> putAsync(K key, V value) {
-    return entry(key).put(value).<@Nullable Void>as(done -> null).async();
+    return entry(key).put(value, Expiry.NEVER).async();
+  }
+
+  @Override
+  public void put(K key, V value, Duration timeToLive) {
+    entry(key).put(value, new Expiry.After(timeToLive)).await();
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> putAsync(K key, V value, Duration timeToLive) {
+    return entry(key).put(value, new Expiry.After(timeToLive)).async();
   }
 
   @Override
@@ -132,43 +151,104 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
     });
     if (!puts.isEmpty()) {
       var request = new TxnRequest(List.of(), List.copyOf(puts.values()), List.of());
-      requests.write(request, TxnResponse.class).await();
+      requests.writeInOrder(request);
     }
   }
 
   @Override
   public @Nullable V putIfAbsent(K key, V value) {
-    return entry(key).putIfAbsent(value).await();
-  }
-
-  @Override
-  public @Nullable V putIfAbsent(K key, V value, Duration timeToLive) {
-    return entry(key).putIfAbsent(value, timeToLive);
+    return entry(key).putIfAbsent(value, Expiry.NEVER).await();
   }
 
   @Override
   public CompletableFuture<@Nullable V> putIfAbsentAsync(K key, V value) {
-    return entry(key).putIfAbsent(value).async();
+    return entry(key).putIfAbsent(value, Expiry.NEVER).async();
+  }
+
+  @Override
+  public @Nullable V putIfAbsent(K key, V value, Duration timeToLive) {
+    return entry(key).putIfAbsent(value, new Expiry.After(timeToLive)).await();
+  }
+
+  @Override
+  public CompletableFuture<@Nullable V> putIfAbsentAsync(K key, V value, Duration timeToLive) {
+    return entry(key).putIfAbsent(value, new Expiry.After(timeToLive)).async();
   }
 
   @Override
   public @Nullable V replace(K key, V value) {
-    return entry(key).replace(value);
+    return entry(key).replace(value, Expiry.NEVER).await();
+  }
+
+  @Override
+  public CompletableFuture<@Nullable V> replaceAsync(K key, V value) {
+    return entry(key).replace(value, Expiry.NEVER).async();
+  }
+
+  @Override
+  public @Nullable V replace(K key, V value, Duration timeToLive) {
+    return entry(key).replace(value, new Expiry.After(timeToLive)).await();
+  }
+
+  @Override
+  public CompletableFuture<@Nullable V> replaceAsync(K key, V value, Duration timeToLive) {
+    return entry(key).replace(value, new Expiry.After(timeToLive)).async();
+  }
+
+  @Override
+  public @Nullable V replaceKeepingTtl(K key, V value) {
+    return entry(key).replace(value, Expiry.UNCHANGED).await();
+  }
+
+  @Override
+  public CompletableFuture<@Nullable V> replaceKeepingTtlAsync(K key, V value) {
+    return entry(key).replace(value, Expiry.UNCHANGED).async();
   }
 
   @Override
   public boolean compareAndSet(K key, @Nullable V expected, V update) {
-    return entry(key).compareAndSet(expected, Objects.requireNonNull(update, "update"));
+    return setting(key, expected, update, Expiry.NEVER).await();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> compareAndSetAsync(K key, @Nullable V expected, V update) {
+    return setting(key, expected, update, Expiry.NEVER).async();
+  }
+
+  @Override
+  public boolean compareAndSet(K key, @Nullable V expected, V update, Duration timeToLive) {
+    return setting(key, expected, update, new Expiry.After(timeToLive)).await();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> compareAndSetAsync(
+      K key, @Nullable V expected, V update, Duration timeToLive) {
+    return setting(key, expected, update, new Expiry.After(timeToLive)).async();
+  }
+
+  @Override
+  public boolean compareAndSetKeepingTtl(K key, @Nullable V expected, V update) {
+    return setting(key, expected, update, Expiry.UNCHANGED).await();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> compareAndSetKeepingTtlAsync(
+      K key, @Nullable V expected, V update) {
+    return setting(key, expected, update, Expiry.UNCHANGED).async();
+  }
+
+  private KeyWrite<Boolean> setting(K key, @Nullable V expected, V update, Expiry expiry) {
+    return entry(key).compareAndSet(expected, Objects.requireNonNull(update, "update"), expiry);
   }
 
   @Override
   public @Nullable V compute(K key, UnaryOperator<@Nullable V> function) {
-    return entry(key).compute(function, null);
+    return entry(key).compute(function, Expiry.UNCHANGED);
   }
 
   @Override
   public @Nullable V compute(K key, UnaryOperator<@Nullable V> function, Duration timeToLive) {
-    return entry(key).compute(function, ExpiryLeases.checked(timeToLive));
+    return entry(key).compute(function, new Expiry.After(timeToLive));
   }
 
   @Override
@@ -177,13 +257,23 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
   }
 
   @Override
-  public boolean remove(K key, V expected) {
-    return entry(key).compareAndSet(Objects.requireNonNull(expected, "expected"), null);
+  public CompletableFuture<Boolean> removeAsync(K key) {
+    return entry(key).delete().async();
   }
 
   @Override
-  public CompletableFuture<Boolean> removeAsync(K key) {
-    return entry(key).delete().async();
+  public boolean remove(K key, V expected) {
+    return removing(key, expected).await();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> removeAsync(K key, V expected) {
+    return removing(key, expected).async();
+  }
+
+  private KeyWrite<Boolean> removing(K key, V expected) {
+    return entry(key)
+        .compareAndSet(Objects.requireNonNull(expected, "expected"), null, Expiry.NEVER);
   }
 
   @Override
@@ -262,19 +352,33 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
 
   @Override
   public long size() {
-    return read(all.counting()).await().count();
+    return read(all.counting()).as(RangeResponse::count).await();
+  }
+
+  @Override
+  public CompletableFuture<Long> sizeAsync() {
+    return read(all.counting()).as(RangeResponse::count).async();
   }
 
   @Override
   public void clear() {
-    requests.writeBlind(DeleteRangeRequest.prefix(prefix)).await();
+    requests.writeInOrder(DeleteRangeRequest.prefix(prefix));
   }
 
   @Override
   public LocalRead<@Nullable V> local(K key) {
-    RangeRequest range = RangeRequest.of(storeKey(key));
-    RangeResponse found = requests.cached(all, range, Replica.ANY_AGE).await();
-    return new LocalRead<@Nullable V>(firstValue(found), found.revision());
+    return readingLocally(key).await();
+  }
+
+  @Override
+  public CompletableFuture<LocalRead<@Nullable V>> localAsync(K key) {
+    return readingLocally(key).async();
+  }
+
+  private PendingResult<?, LocalRead<@Nullable V>> readingLocally(K key) {
+    return requests
+        .cached(all, RangeRequest.of(storeKey(key)), Replica.ANY_AGE)
+        .as(found -> new LocalRead<@Nullable V>(firstValue(found), found.revision()));
   }
 
   @Override
@@ -314,22 +418,25 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
 
   @Override
   public Subscription follow(Consumer<Map<K, V>> listener) {
+    return follow(listener, logged -> {});
+  }
+
+  @Override
+  public Subscription follow(Consumer<Map<K, V>> listener, Consumer<CodecException> onUndecodable) {
     cluster("follow");
     return StateWatcher.start(
         context,
         all,
-        pair -> Map.entry(key(pair), KeyHandle.decode(values, pair)),
-        MapRecipe::state,
-        listener);
+        new StateWatcher.Format<Map.Entry<K, V>, Map<K, V>>(
+            pair -> Map.entry(key(pair), KeyHandle.decode(values, pair)),
+            entry -> Immutable.is(entry.getKey()) && Immutable.is(entry.getValue()),
+            MapRecipe::state),
+        new StateWatcher.Listener<>(listener, onUndecodable));
   }
 
-  private static <K, V> Map<K, V> state(Collection<Map.@Nullable Entry<K, V>> entries) {
+  private static <K, V> Map<K, V> state(List<Map.Entry<K, V>> entries) {
     Map<K, V> state = LinkedHashMap.newLinkedHashMap(entries.size());
-    for (Map.Entry<K, V> entry : entries) {
-      if (entry != null) {
-        state.put(entry.getKey(), entry.getValue());
-      }
-    }
+    entries.forEach(entry -> state.put(entry.getKey(), entry.getValue()));
     return Collections.unmodifiableMap(state);
   }
 

@@ -4,6 +4,7 @@ import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.CodecException;
 import dev.balsa.internal.requests.KeyHandle;
+import dev.balsa.internal.requests.KeyHandle.Expiry;
 import dev.balsa.internal.requests.RangeIterator;
 import dev.balsa.kv.requests.KeyValue;
 import java.util.AbstractCollection;
@@ -70,7 +71,7 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, 
 
   @Override
   public @Nullable V put(K key, V value) {
-    return map.entry(key).getAndPut(value);
+    return map.entry(key).getAndSet(Objects.requireNonNull(value, "null cannot be stored")).await();
   }
 
   /** Unlike the inherited method, this does not read the previous values. */
@@ -87,7 +88,7 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, 
   @Override
   public @Nullable V remove(@Nullable Object candidate) {
     K key = asKey(map, candidate);
-    return key == null ? null : map.entry(key).getAndDelete();
+    return key == null ? null : map.entry(key).getAndSet(null).await();
   }
 
   @Override
@@ -102,7 +103,9 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, 
   }
 
   private boolean replaceMatching(K key, Object expected, @Nullable V update) {
-    return map.entry(key).replaceIf(value -> KeyHandle.matches(codec, expected, value), update);
+    return map.entry(key)
+        .replaceIf(value -> KeyHandle.matches(codec, expected, value), update, Expiry.NEVER)
+        .await();
   }
 
   @Override

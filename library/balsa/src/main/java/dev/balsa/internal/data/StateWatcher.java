@@ -1,6 +1,7 @@
 package dev.balsa.internal.data;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.CodecException;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.backend.Failures;
@@ -14,18 +15,22 @@ import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.Subscription;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the latest state of a range to a listener. It decodes only the pairs that have changed,
- * and uses a thread only while the listener is behind. Thread-safe.
+ * Passes the latest state of a range to a listener, unless a pair cannot be decoded. It decodes an
+ * immutable pair only when it has changed, and uses a thread only while the listener is behind.
+ * Thread-safe.
  *
  * @param <E> the type of a decoded pair
  * @param <S> the type of the state
@@ -33,38 +38,51 @@ import org.jspecify.annotations.Nullable;
 public final class StateWatcher<E, S> {
   private static final System.Logger LOGGER = AsyncLogger.of(Subscription.class);
 
-  /** Builds a state from decoded pairs. It must not keep the collection. */
-  @FunctionalInterface
-  public interface States<E, S> {
-    /**
-     * Returns the state, or null to leave the listener with the previous one.
-     *
-     * @param elements the pairs in key order, with null for each that could not be decoded
-     */
-    @Nullable S of(Collection<@Nullable E> elements);
+  /**
+   * How pairs become a state.
+   *
+   * @param isShareable whether several states may contain the same decoded pair
+   * @param state builds a state from the decoded pairs in key order
+   */
+  public record Format<E, S>(
+      Function<KeyValue, E> decoder, Predicate<E> isShareable, Function<List<E>, S> state) {}
+
+  /** The application's functions for a state, and for the reason that there is none. */
+  public record Listener<S>(Consumer<S> onState, Consumer<CodecException> onUndecodable) {
+    public Listener {
+      Objects.requireNonNull(onState, "listener");
+      Objects.requireNonNull(onUndecodable, "onUndecodable");
+    }
+  }
+
+  /** A pair, and its decoded form once that is known to be shareable. */
+  private static final class Element<E> {
+    final KeyValue pair;
+    @Nullable E shared;
+
+    Element(KeyValue pair) {
+      this.pair = pair;
+    }
   }
 
   private final ChangedPairs changes;
-  private final Function<KeyValue, E> decoder;
-  private final States<E, S> states;
-  private final Callback<Consumer<S>> callback;
+  private final Format<E, S> format;
+  private final Callback<Listener<S>> callback;
   private final SerialTask task;
 
   /** Confined to the task. */
-  private final NavigableMap<Bytes, @Nullable E> elements = new TreeMap<>();
+  private final NavigableMap<Bytes, Element<E>> elements = new TreeMap<>();
+
+  /** The pair that the listener was told cannot be decoded, or null. Confined to the task. */
+  private @Nullable KeyValue reported;
 
   /** Whether the last call of the listener threw. Confined to the task. */
   private boolean hasFailed;
 
   private StateWatcher(
-      RecipeContext context,
-      RangeRequest range,
-      Function<KeyValue, E> decoder,
-      States<E, S> states,
-      Consumer<S> listener) {
+      RecipeContext context, RangeRequest range, Format<E, S> format, Listener<S> listener) {
     this.changes = new ChangedPairs(context, range);
-    this.decoder = decoder;
-    this.states = states;
+    this.format = format;
     this.callback = context.requests().listeners().add(listener);
     ApplicationThreads threads = context.threads();
     this.task =
@@ -73,14 +91,10 @@ public final class StateWatcher<E, S> {
 
   /** Starts following a range, without waiting for the cluster. */
   public static <E, S> Subscription start(
-      RecipeContext context,
-      RangeRequest range,
-      Function<KeyValue, E> decoder,
-      States<E, S> states,
-      Consumer<S> listener) {
+      RecipeContext context, RangeRequest range, Format<E, S> format, Listener<S> listener) {
     RetriedCode.check();
     context.lease().requireOpen();
-    var follower = new StateWatcher<>(context, range, decoder, states, listener);
+    var follower = new StateWatcher<>(context, range, format, listener);
     follower.callback.whenEnded(follower.changes::close);
     // Each watcher reads the range itself, so its first state includes every write that has been
     // acknowledged. A KeyCache that it shared with earlier watchers could lag behind those writes.
@@ -94,9 +108,9 @@ public final class StateWatcher<E, S> {
     }
     hasFailed = true;
     changes.take(elements::clear).forEach(this::apply);
-    S state = states.of(elements.values());
+    S state = state();
     if (state != null) {
-      callback.invoke(listener -> listener.accept(state));
+      callback.invoke(listener -> listener.onState().accept(state));
     }
     hasFailed = false;
   }
@@ -104,19 +118,43 @@ public final class StateWatcher<E, S> {
   private void apply(Bytes key, @Nullable KeyValue pair) {
     if (pair == null) {
       elements.remove(key);
-      return;
+    } else {
+      // The key is copied, because it shares its array with the value.
+      elements.put(pair.copyOfKey(), new Element<>(pair));
     }
-    E element = null;
-    try {
-      element = decoder.apply(pair);
-    } catch (Throwable unreadable) {
-      LOGGER.log(
-          System.Logger.Level.ERROR,
-          "the listener of %s does not get %s, which cannot be decoded: %s"
-              .formatted(this, key.utf8(), unreadable.getMessage()));
+  }
+
+  /** Returns the current state, or null while a pair cannot be decoded. */
+  private @Nullable S state() {
+    List<E> decoded = new ArrayList<>(elements.size());
+    for (Element<E> element : elements.values()) {
+      E value = element.shared;
+      if (value == null) {
+        try {
+          value = format.decoder().apply(element.pair);
+        } catch (Throwable unreadable) {
+          report(element.pair, unreadable);
+          return null;
+        }
+        element.shared = format.isShareable().test(value) ? value : null;
+      }
+      decoded.add(value);
     }
-    // The key is copied, because it shares its array with the value.
-    elements.put(pair.copyOfKey(), element);
+    reported = null;
+    return format.state().apply(decoded);
+  }
+
+  private void report(KeyValue pair, Throwable cause) {
+    if (!pair.equals(reported)) {
+      String message =
+          ("the listener of %s gets no further state until %s is replaced or removed, because it"
+                  + " cannot be decoded: %s")
+              .formatted(this, pair.key().utf8(), cause.getMessage());
+      LOGGER.log(System.Logger.Level.ERROR, message);
+      callback.invoke(
+          listener -> listener.onUndecodable().accept(new CodecException(message, cause)));
+      reported = pair;
+    }
   }
 
   @Override

@@ -38,7 +38,7 @@ public record Transactions(Requests requests) {
         buffer.end();
       }
       if (requests.isOver(deadlineNanos)) {
-        throw buffer.lastFailure();
+        throw requests.lastFailures().record(Thread.currentThread(), buffer.lastFailure());
       }
       pause(lost);
     }

@@ -1,12 +1,16 @@
 package dev.balsa.internal.data;
 
+import dev.balsa.exception.CodecException;
 import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.holds.RecipeContext;
+import dev.balsa.internal.requests.Immutable;
 import dev.balsa.internal.requests.KeyHandle;
+import dev.balsa.internal.requests.KeyHandle.Expiry;
+import dev.balsa.internal.requests.KeyWrite;
+import dev.balsa.internal.requests.PendingResult;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.RangeRequest;
-import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.recipes.DistributedValue;
 import dev.balsa.recipes.LocalRead;
 import dev.balsa.recipes.Subscription;
@@ -40,52 +44,81 @@ public final class ValueRecipe<T> implements DistributedValue<T> {
 
   @Override
   public LocalRead<@Nullable T> local() {
+    return readingLocally().await();
+  }
+
+  @Override
+  public CompletableFuture<LocalRead<@Nullable T>> localAsync() {
+    return readingLocally().async();
+  }
+
+  private PendingResult<?, LocalRead<@Nullable T>> readingLocally() {
     RangeRequest key = RangeRequest.of(handle.key());
-    RangeResponse found = handle.requests().cached(key, key, Replica.ANY_AGE).await();
-    return new LocalRead<@Nullable T>(handle.value(KeyHandle.first(found)), found.revision());
+    return handle
+        .requests()
+        .cached(key, key, Replica.ANY_AGE)
+        .as(found ->
+            new LocalRead<@Nullable T>(handle.value(KeyHandle.first(found)), found.revision()));
   }
 
   @Override
   public void set(T value) {
-    handle.put(value).await();
+    handle.put(value, Expiry.NEVER).await();
   }
 
   @Override
   public CompletableFuture<@Nullable Void> setAsync(T value) {
-    return handle.put(value).<@Nullable Void>as(done -> null).async();
+    return handle.put(value, Expiry.NEVER).async();
   }
 
   @Override
   public boolean compareAndSet(@Nullable T expected, T update) {
-    return handle.compareAndSet(expected, Objects.requireNonNull(update, "update"));
+    return setting(expected, update).await();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> compareAndSetAsync(@Nullable T expected, T update) {
+    return setting(expected, update).async();
+  }
+
+  private KeyWrite<Boolean> setting(@Nullable T expected, T update) {
+    return handle.compareAndSet(expected, Objects.requireNonNull(update, "update"), Expiry.NEVER);
   }
 
   @Override
   public @Nullable T compute(UnaryOperator<@Nullable T> function) {
-    return handle.compute(function, null);
+    return handle.compute(function, Expiry.UNCHANGED);
   }
 
   @Override
   public void clear() {
-    handle.requests().writeBlind(DeleteRangeRequest.of(handle.key())).await();
+    handle.writeBlind(DeleteRangeRequest.of(handle.key())).await();
   }
 
   @Override
   public CompletableFuture<@Nullable Void> clearAsync() {
-    return handle.requests().writeBlind(DeleteRangeRequest.of(handle.key())).async();
+    return handle.writeBlind(DeleteRangeRequest.of(handle.key())).async();
   }
 
   @Override
   public Subscription follow(Consumer<Optional<T>> listener) {
+    return follow(listener, logged -> {});
+  }
+
+  @Override
+  public Subscription follow(
+      Consumer<Optional<T>> listener, Consumer<CodecException> onUndecodable) {
     if (!(handle.requests() instanceof Requests)) {
       throw new IllegalStateException("cannot follow within a transaction");
     }
     return StateWatcher.start(
         context,
         RangeRequest.of(handle.key()),
-        pair -> Optional.of(KeyHandle.decode(handle.codec(), pair)),
-        values -> values.isEmpty() ? Optional.<T>empty() : values.iterator().next(),
-        listener);
+        new StateWatcher.Format<T, Optional<T>>(
+            pair -> KeyHandle.decode(handle.codec(), pair),
+            Immutable::is,
+            values -> values.stream().findFirst()),
+        new StateWatcher.Listener<>(listener, onUndecodable));
   }
 
   @Override

@@ -140,8 +140,10 @@ public record LockRecipe(RecipeContext context, Bytes prefix, LockMode mode)
     if (holdCount() > 0) {
       return;
     }
+    Throwable replaced = context.requests().lastFailures().current();
     try {
       if (!context.threadHolds().isEntered(prefix)) {
+        context.requests().lastFailures().onUnlocked();
         hold.close();
       } else if (mode == LockMode.WRITE) {
         // The key keeps its place, so no waiting writer can come between the two modes.
@@ -150,7 +152,13 @@ public record LockRecipe(RecipeContext context, Bytes prefix, LockMode mode)
     } catch (HoldEndedException ended) {
       // In a finally block, this would replace the transaction's exception, which permits a retry.
       if (!hold.hasFailedTransaction) {
-        throw ended;
+        throw replaced == null
+            ? ended
+            : new HoldEndedException(
+                ended.getMessage()
+                    + "; a request under this lock has failed: "
+                    + replaced.getMessage(),
+                replaced);
       }
     }
   }
@@ -179,6 +187,7 @@ public record LockRecipe(RecipeContext context, Bytes prefix, LockMode mode)
 
   private boolean enter(@Nullable LeasedKey hold) {
     if (hold != null) {
+      context.requests().lastFailures().onLocked();
       context.threadHolds().enter(prefix, mode, hold);
     }
     return hold != null;

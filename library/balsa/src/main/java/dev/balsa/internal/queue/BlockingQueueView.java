@@ -2,9 +2,6 @@ package dev.balsa.internal.queue;
 
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
-import dev.balsa.exception.RejectedException;
-import dev.balsa.internal.backend.Failures;
-import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.holds.RecipeContext;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.KeyLayout;
@@ -12,31 +9,23 @@ import dev.balsa.internal.requests.RangeIterator;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.Retries;
 import dev.balsa.internal.threads.Uninterruptibly;
-import dev.balsa.kv.requests.Compare;
-import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RangeRequest;
-import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.PutSequentialResponse;
-import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.recipes.DistributedQueue;
 import java.time.Duration;
 import java.util.AbstractQueue;
 import java.util.Collection;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The elements of a queue that are neither delayed nor being delivered. Thread-safe. */
@@ -44,12 +33,14 @@ final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQue
   private final DistributedQueue<T> queue;
   private final QueueConsumer consumer;
   private final Requests requests;
+  private final AvailableElements available;
   private final Codec<T> codec;
 
   BlockingQueueView(DistributedQueue<T> queue, QueueConsumer consumer, Codec<T> codec) {
     this.queue = queue;
     this.consumer = consumer;
     this.requests = consumer.context().requests();
+    this.available = consumer.available();
     this.codec = codec;
   }
 
@@ -98,27 +89,15 @@ final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQue
   @Override
   public @Nullable T peek() {
     moveDue();
-    RangeRequest head = RangeRequest.prefix(consumer.keys().ready()).withLimit(1).withoutValues();
-    while (true) {
-      RangeResponse found = available(head);
-      if (found.kvs().isEmpty()) {
-        return null;
-      }
-      RangeRequest first = RangeRequest.of(found.kvs().getFirst().key()).at(found.revision());
-      try {
-        return KeyHandle.decode(
-            codec, requests.range(first).awaitUninterruptibly().kvs().getFirst());
-      } catch (RejectedException rejected) {
-        Failures.throwUnless(rejected, KvError.COMPACTED);
-      }
-    }
+    KeyValue first = available.first();
+    return first == null ? null : KeyHandle.decode(codec, first);
   }
 
   @Override
   public int size() {
     moveDue();
     TxnResponse counts =
-        read(
+        available.read(
             RangeRequest.prefix(consumer.keys().ready()).counting(),
             RangeRequest.prefix(consumer.keys().taken()).counting());
     long size = RecipeContext.range(counts, 0).count() - RecipeContext.range(counts, 1).count();
@@ -162,7 +141,8 @@ final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQue
     }
     for (Iterator<KeyValue> pairs = iterator(present(), pair -> pair); pairs.hasNext(); ) {
       KeyValue pair = pairs.next();
-      if (KeyHandle.matches(codec, element, KeyHandle.decode(codec, pair)) && delete(pair)) {
+      if (KeyHandle.matches(codec, element, KeyHandle.decode(codec, pair))
+          && available.delete(pair)) {
         return true;
       }
     }
@@ -172,7 +152,7 @@ final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQue
   @Override
   public void clear() {
     // Unlike the inherited method, this also removes elements that cannot be decoded.
-    iterator(present().withoutValues(), pair -> pair).forEachRemaining(this::delete);
+    iterator(present().withoutValues(), pair -> pair).forEachRemaining(available::delete);
   }
 
   @Override
@@ -181,7 +161,7 @@ final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQue
   }
 
   private <E> Iterator<E> iterator(RangeRequest range, Function<KeyValue, E> element) {
-    return new RangeIterator<>(range, this::available, element, this::delete);
+    return new RangeIterator<>(range, available::page, element, available::delete);
   }
 
   /** Returns the range up to the current last element, so that producers cannot prolong a scan. */
@@ -205,48 +185,5 @@ final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQue
       consumer.delayed().moveAll();
       return true;
     });
-  }
-
-  private TxnResponse read(RangeRequest elements, RangeRequest markers) {
-    return requests.read(ReadMode.LINEARIZABLE, elements, markers).awaitUninterruptibly();
-  }
-
-  /** Reads the undelivered elements of a page, or of a later one if it has none. */
-  private RangeResponse available(RangeRequest firstPage) {
-    RangeRequest page = firstPage;
-    while (true) {
-      TxnResponse read = read(page, RangeRequest.prefix(consumer.keys().taken()).withoutValues());
-      RangeResponse elements = RecipeContext.range(read, 0);
-      Set<Bytes> markers =
-          RecipeContext.range(read, 1).kvs().stream()
-              .map(KeyValue::key)
-              .collect(Collectors.toSet());
-      List<KeyValue> found =
-          elements.kvs().stream()
-              .filter(pair -> !markers.contains(consumer.marker(pair.key())))
-              .toList();
-      RangeRequest rest = RangeIterator.rest(page, elements);
-      if (!found.isEmpty() || rest == null) {
-        return new RangeResponse(read.revision(), found, elements.more(), elements.count());
-      }
-      // Keys are small enough to skip all delivered elements in one atomic read.
-      page = page.keysOnly() ? page.withLimit(page.limit() + markers.size()) : rest;
-    }
-  }
-
-  /** Deletes an element unless it has been removed or is being delivered. */
-  private boolean delete(KeyValue element) {
-    Bytes key = element.key();
-    List<Compare> isAvailable =
-        List.of(
-            Compare.of(
-                key, Compare.Target.CREATE, Compare.Relation.EQUAL, element.createRevision()),
-            Compare.absent(consumer.marker(key)));
-    return requests
-        .write(
-            new TxnRequest(isAvailable, List.of(DeleteRangeRequest.of(key)), List.of()),
-            TxnResponse.class)
-        .awaitUninterruptibly()
-        .succeeded();
   }
 }

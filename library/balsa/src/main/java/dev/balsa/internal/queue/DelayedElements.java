@@ -29,6 +29,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Stores the delayed elements of a queue, and moves them to its tail when they are due. */
 public record DelayedElements(RecipeContext context, Queues queues, QueueKeys keys) {
@@ -69,7 +70,8 @@ public record DelayedElements(RecipeContext context, Queues queues, QueueKeys ke
    */
   public void moveAll() throws InterruptedException {
     Deadline now = Deadline.after(context.threads(), Duration.ZERO);
-    boolean mayHaveMore = Retries.until(now, () -> count(ReadMode.LINEARIZABLE)).isDue();
+    boolean mayHaveMore =
+        Retries.until(now, () -> count(ReadMode.LINEARIZABLE, /* readsHead= */ false)).isDue();
     try {
       while (mayHaveMore) {
         mayHaveMore = Retries.until(now, this::moveBatch);
@@ -88,14 +90,16 @@ public record DelayedElements(RecipeContext context, Queues queues, QueueKeys ke
    *
    * @param mayHaveReady false if no element is available or is being delivered
    * @param isDue whether a group of delayed elements is due
+   * @param head the first element that is not delayed, if it was read
    */
-  record Counts(long revision, boolean mayHaveReady, boolean isDue) {
+  record Counts(long revision, boolean mayHaveReady, boolean isDue, @Nullable KeyValue head) {
     boolean isWorthTrying() {
       return mayHaveReady || isDue;
     }
   }
 
-  Counts count(ReadMode mode) {
+  Counts count(ReadMode mode, boolean readsHead) {
+    RangeRequest ready = RangeRequest.prefix(keys.ready());
     RangeRequest groups = RangeRequest.prefix(keys.group("")).counting();
     RangeRequest timers = RangeRequest.prefix(keys.timer("")).counting();
     // etcd counts by visiting each key, and a take from it starts with a read anyway.
@@ -105,11 +109,12 @@ public record DelayedElements(RecipeContext context, Queues queues, QueueKeys ke
     TxnResponse counts =
         isEtcd
             ? read(mode, groups, timers)
-            : read(mode, groups, timers, RangeRequest.prefix(keys.ready()).counting());
+            : read(mode, groups, timers, readsHead ? ready.withLimit(1) : ready.counting());
     return new Counts(
         counts.revision(),
         isEtcd || RecipeContext.range(counts, 2).count() > 0,
-        RecipeContext.range(counts, 0).count() > RecipeContext.range(counts, 1).count());
+        RecipeContext.range(counts, 0).count() > RecipeContext.range(counts, 1).count(),
+        isEtcd ? null : KeyHandle.first(RecipeContext.range(counts, 2)));
   }
 
   /**

@@ -31,22 +31,9 @@ import org.jspecify.annotations.Nullable;
 public record QueueConsumer(RecipeContext context, Queues queues, QueueKeys keys) {
   /** Requests one element, and returns null if none is available. */
   @FunctionalInterface
-  private interface Attempt<R> {
-    @Nullable R run() throws InterruptedException;
-  }
-
-  /** Removes and returns the first available element, or null if the deadline passes. */
-  public @Nullable KeyValue take(Deadline deadline) throws InterruptedException {
-    return await(this::remove, deadline);
-  }
-
-  /** Neither an interrupt nor closing the instance may lose an element that has been removed. */
-  private @Nullable KeyValue remove() {
-    if (context.lease().isStopped()) {
-      context.lease().requireOpen();
-    }
-    return KeyHandle.first(
-        context.requests().write(removal(), RangeResponse.class).awaitUninterruptibly());
+  interface Attempt<R> {
+    /** Receives the first element of a recent state if that was read, and otherwise null. */
+    @Nullable R run(@Nullable KeyValue head) throws InterruptedException;
   }
 
   /** Marks and returns the first available element, or null if the deadline passes. */
@@ -54,16 +41,15 @@ public record QueueConsumer(RecipeContext context, Queues queues, QueueKeys keys
       throws InterruptedException {
     while (true) {
       try {
-        return context.report(await(() -> mark(codec), deadline));
+        return context.report(await(head -> mark(codec), /* readsHead= */ false, deadline));
       } catch (UnknownOutcomeException unknown) {
         Retries.pauseOrThrow(unknown, deadline);
       }
     }
   }
 
-  /** Returns the key that marks an element as delivered. */
-  public Bytes marker(Bytes element) {
-    return removal().marker(element);
+  AvailableElements available() {
+    return new AvailableElements(context.requests(), keys);
   }
 
   /** Returns the elements that are not available yet. */
@@ -71,11 +57,8 @@ public record QueueConsumer(RecipeContext context, Queues queues, QueueKeys keys
     return new DelayedElements(context, queues, keys);
   }
 
-  private TakeRequest removal() {
-    return new TakeRequest(keys.ready(), keys.taken(), 0, Bytes.EMPTY);
-  }
-
-  private <T> @Nullable Delivery<T> mark(Codec<T> codec) throws InterruptedException {
+  /** Marks and returns the first available element, or null if there is none. */
+  <T> @Nullable ReceivedElement<T> mark(Codec<T> codec) throws InterruptedException {
     GrantedLease lease = Failures.naming(keys.prefix(), context.lease()::get);
     TakeRequest take =
         new TakeRequest(keys.ready(), keys.taken(), lease.id(), Bytes.utf8(lease.nextName()));
@@ -122,22 +105,22 @@ public record QueueConsumer(RecipeContext context, Queues queues, QueueKeys keys
     }
   }
 
-  private <R> @Nullable R await(Attempt<R> attempt, Deadline deadline) throws InterruptedException {
+  /** Repeats an attempt until it returns an element, or returns null if the deadline passes. */
+  <R> @Nullable R await(Attempt<R> attempt, boolean readsHead, Deadline deadline)
+      throws InterruptedException {
     while (true) {
       Retries.throwIfInterrupted();
       try {
         // Without idle consumers to overtake, concurrent callers need not wait for each other.
         boolean mayTry = deadline.hasExpired() || !queues.idleConsumers.containsKey(keys.prefix());
         R result =
-            mayTry && survey(new ReadMode.AtLeast(0), deadline).isWorthTrying()
-                ? attempt.run()
-                : null;
+            mayTry ? run(attempt, survey(new ReadMode.AtLeast(0), readsHead, deadline)) : null;
         if (result == null && !deadline.hasExpired()) {
-          result = awaitIdle(attempt, deadline);
+          result = awaitIdle(attempt, readsHead, deadline);
         }
         // Only a linearizable read can confirm that the queue is empty.
-        return result == null && survey(ReadMode.LINEARIZABLE, deadline).isWorthTrying()
-            ? attempt.run()
+        return result == null
+            ? run(attempt, survey(ReadMode.LINEARIZABLE, readsHead, deadline))
             : result;
       } catch (RejectedException failure) {
         Retries.pauseOrThrow(failure, deadline);
@@ -145,7 +128,12 @@ public record QueueConsumer(RecipeContext context, Queues queues, QueueKeys keys
     }
   }
 
-  private <R> @Nullable R awaitIdle(Attempt<R> attempt, Deadline deadline)
+  private static <R> @Nullable R run(Attempt<R> attempt, DelayedElements.Counts counts)
+      throws InterruptedException {
+    return counts.isWorthTrying() ? attempt.run(counts.head()) : null;
+  }
+
+  private <R> @Nullable R awaitIdle(Attempt<R> attempt, boolean readsHead, Deadline deadline)
       throws InterruptedException {
     Signal changed = new Signal();
     IdleConsumers idle =
@@ -161,8 +149,9 @@ public record QueueConsumer(RecipeContext context, Queues queues, QueueKeys keys
           changed.await(deadline);
           continue;
         }
-        DelayedElements.Counts counts = survey(new ReadMode.AtLeast(idle.revision()), deadline);
-        R result = counts.isWorthTrying() ? attempt.run() : null;
+        DelayedElements.Counts counts =
+            survey(new ReadMode.AtLeast(idle.revision()), readsHead, deadline);
+        R result = run(attempt, counts);
         if (result != null) {
           return result;
         }
@@ -190,9 +179,9 @@ public record QueueConsumer(RecipeContext context, Queues queues, QueueKeys keys
    * Counts the elements, which saves a write and a lease if there are none, and moves some that are
    * due to the tail.
    */
-  private DelayedElements.Counts survey(ReadMode mode, Deadline deadline)
+  private DelayedElements.Counts survey(ReadMode mode, boolean readsHead, Deadline deadline)
       throws InterruptedException {
-    DelayedElements.Counts counts = Retries.until(deadline, () -> delayed().count(mode));
+    DelayedElements.Counts counts = Retries.until(deadline, () -> delayed().count(mode, readsHead));
     try {
       if (counts.isDue()) {
         Retries.until(deadline, delayed()::moveBatch);

@@ -34,6 +34,11 @@ public record QueueKeys(Bytes prefix) {
     return below("taken/");
   }
 
+  /** Returns the key that marks an element as delivered. */
+  Bytes marker(Bytes element) {
+    return KeyLayout.concat(taken(), element.slice(ready().length(), element.length()));
+  }
+
   /** Returns the range of all elements, whether they are delayed or not. */
   public RangeRequest elements() {
     return RangeRequest.range(below("delayed/"), KeyRange.prefixEnd(ready()));

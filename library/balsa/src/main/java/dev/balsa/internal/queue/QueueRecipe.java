@@ -8,9 +8,7 @@ import dev.balsa.internal.requests.ExpiryLeases;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.StoreRequests;
-import dev.balsa.internal.threads.Deadline;
 import dev.balsa.kv.requests.DeleteRangeRequest;
-import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
@@ -28,11 +26,13 @@ public final class QueueRecipe<T> implements DistributedQueue<T> {
   private final StoreRequests requests;
   private final QueueConsumer consumer;
   private final Codec<T> codec;
+  private final Takes<T> takes;
 
   public QueueRecipe(StoreRequests requests, QueueConsumer consumer, Codec<T> codec) {
     this.requests = requests;
     this.consumer = consumer;
     this.codec = Objects.requireNonNull(codec, "codec");
+    this.takes = new Takes<>(consumer, codec);
   }
 
   @Override
@@ -48,14 +48,16 @@ public final class QueueRecipe<T> implements DistributedQueue<T> {
     }
     Bytes value = encode(element);
     ExpiryLeases leases = requests.cluster().expiryLeases();
-    leases.use(
-        requests,
-        delay,
-        timer -> {
-          ExpiryLeases.Timer lease = Failures.naming(consumer.keys().prefix(), timer::await);
-          List<RequestOp> writes = consumer.delayed().addition(value, delay, lease, 0);
-          return requests.writeBlind(new TxnRequest(List.of(), writes, List.of())).await();
-        });
+    leases
+        .use(
+            requests,
+            delay,
+            timer -> {
+              ExpiryLeases.Timer lease = Failures.naming(consumer.keys().prefix(), timer::await);
+              List<RequestOp> writes = consumer.delayed().addition(value, delay, lease, 0);
+              return requests.writeBlind(new TxnRequest(List.of(), writes, List.of()));
+            })
+        .await();
   }
 
   private Bytes encode(T element) {
@@ -64,17 +66,12 @@ public final class QueueRecipe<T> implements DistributedQueue<T> {
 
   @Override
   public T take() throws InterruptedException {
-    return Objects.requireNonNull(take(consumer().context().noDeadline()));
-  }
-
-  private @Nullable T take(Deadline deadline) throws InterruptedException {
-    KeyValue element = consumer().take(deadline);
-    return element == null ? null : KeyHandle.decode(codec, element);
+    return Objects.requireNonNull(takes.take(consumer().context().noDeadline()));
   }
 
   @Override
   public @Nullable T poll(Duration timeout) throws InterruptedException {
-    return take(consumer().context().deadline(timeout));
+    return takes.take(consumer().context().deadline(timeout));
   }
 
   @Override

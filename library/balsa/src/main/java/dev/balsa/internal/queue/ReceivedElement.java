@@ -12,6 +12,7 @@ import dev.balsa.internal.holds.LeasedKey;
 import dev.balsa.internal.requests.ExpiryLeases;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.PendingResult;
+import dev.balsa.internal.requests.Steps;
 import dev.balsa.internal.requests.StoreRequests;
 import dev.balsa.internal.requests.TransactionRequests;
 import dev.balsa.internal.threads.NonBlocking;
@@ -146,7 +147,11 @@ public final class ReceivedElement<T> extends LeasedKey
         };
     return closeBy(() -> {
       try {
-        return context.requests().expiryLeases().use(context.requests(), delay, move);
+        return context
+            .requests()
+            .expiryLeases()
+            .use(context.requests(), delay, timer -> Steps.done(move.apply(timer)))
+            .await();
       } catch (RequestFailedException failure) {
         // The element may have moved, so this instance's lease no longer proves that it is held.
         abandon();

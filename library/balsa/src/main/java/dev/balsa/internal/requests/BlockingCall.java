@@ -1,6 +1,7 @@
 package dev.balsa.internal.requests;
 
 import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.Withdrawable;
@@ -19,9 +20,14 @@ import org.jspecify.annotations.Nullable;
  * @param timeoutMillis the maximum time to wait for one response
  * @param subject returns the suffix of error messages; see {@link
  *     dev.balsa.internal.backend.ErrorContext}
+ * @param failures records each failure for the thread that gets it
  */
 public record BlockingCall(
-    ApplicationThreads threads, long timeoutMillis, Kind kind, Supplier<String> subject) {
+    ApplicationThreads threads,
+    long timeoutMillis,
+    Kind kind,
+    Supplier<String> subject,
+    LastFailures failures) {
   /** Determines what an interrupt or a timeout means for a request. */
   enum Kind {
     /** Has no effect, so its outcome is never unknown. */
@@ -33,25 +39,27 @@ public record BlockingCall(
   }
 
   BlockingCall about(Supplier<String> newSubject) {
-    return new BlockingCall(threads, timeoutMillis, kind, newSubject);
+    return new BlockingCall(threads, timeoutMillis, kind, newSubject, failures);
   }
 
   /** Rejects a write on an interrupted thread, which could not wait for the outcome. */
   void checkInterrupt() {
     if (kind == Kind.WRITE && Thread.currentThread().isInterrupted()) {
-      throw new RejectedException(
-          RejectedException.Reason.INTERRUPTED,
-          "the thread is interrupted, so the write was not sent" + subject.get());
+      throw failures.record(
+          Thread.currentThread(),
+          new RejectedException(
+              RejectedException.Reason.INTERRUPTED,
+              "the thread is interrupted, so the write was not sent" + subject.get()));
     }
   }
 
   /** Returns the response, or throws the exception with which the request failed. */
-  public <A> A join(CompletableFuture<A> response) {
+  public <A extends @Nullable Object> A join(CompletableFuture<A> response) {
     return result(response, () -> hasEnded(response));
   }
 
   /** Like {@link #join}, but keeps waiting after an interrupt and restores the interrupt status. */
-  <A> A joinUninterruptibly(CompletableFuture<A> response) {
+  <A extends @Nullable Object> A joinUninterruptibly(CompletableFuture<A> response) {
     return result(response, () -> Uninterruptibly.await(() -> hasEnded(response)));
   }
 
@@ -59,7 +67,17 @@ public record BlockingCall(
     return threads.await(response, TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
   }
 
-  private <A> A result(CompletableFuture<A> response, Uninterruptibly.Wait wait) {
+  private <A extends @Nullable Object> A result(
+      CompletableFuture<A> response, Uninterruptibly.Wait wait) {
+    try {
+      return outcome(response, wait);
+    } catch (RequestFailedException failure) {
+      throw failures.record(Thread.currentThread(), failure);
+    }
+  }
+
+  private <A extends @Nullable Object> A outcome(
+      CompletableFuture<A> response, Uninterruptibly.Wait wait) {
     try {
       if (!wait.run()) {
         withdraw(response);

@@ -48,6 +48,7 @@ public final class ContentionBackoff {
   /** Keys that share a slot forget each other's wins, which affects only fairness. */
   private static final int SLOTS = 64;
 
+  private static final long SIGNAL_WAIT_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long SIGNAL_WAIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(400);
 
@@ -96,16 +97,21 @@ public final class ContentionBackoff {
     return LeaseGrantRequest.timerId(Integer.toUnsignedLong(key.hashCode()));
   }
 
-  /** Removes the signal of a key, and returns whether there was one. Ignores failures. */
-  private boolean takeSignal(Bytes key) {
+  /** Removes the signal of a key. The result is whether there was one. Ignores failures. */
+  private Steps<Boolean> takeSignal(Bytes key, long attemptNanos) {
     // Only a renewal can look for a lease without being rejected.
     CompletableFuture<Boolean> found =
         backend.renew(signalId(key)).handle((seconds, failure) -> failure == null && seconds > 0);
-    if (!await(found, SIGNAL_WAIT_NANOS_MAX) || !found.getNow(false)) {
-      return false;
-    }
-    var unused = backend.writeIdempotent(new LeaseRevokeRequest(signalId(key)));
-    return true;
+    // etcd's proxy takes up to half a second for a renewal, however fast it is otherwise.
+    long waitNanos = Math.clamp(4 * attemptNanos, SIGNAL_WAIT_NANOS_MIN, SIGNAL_WAIT_NANOS_MAX);
+    return new Steps.Wait(threads, found, waitNanos)
+        .as(isDone -> {
+          boolean isSignaled = isDone && found.getNow(false);
+          if (isSignaled) {
+            var unused = backend.writeIdempotent(new LeaseRevokeRequest(signalId(key)));
+          }
+          return isSignaled;
+        });
   }
 
   private static int slot(Bytes key) {
@@ -118,23 +124,27 @@ public final class ContentionBackoff {
   }
 
   /**
-   * Waits until the earlier calls of this process on a key have ended.
-   *
-   * @throws RejectedException if the deadline passes or the thread is interrupted first
+   * Waits until the earlier calls of this process on a key have ended. The steps are rejected if
+   * the deadline passes or the thread is interrupted first.
    */
-  Permit acquire(Bytes key, long deadlineNanos) {
+  Steps<Permit> acquire(Bytes key, long deadlineNanos) {
     // A wait that throws would leave this call in line forever.
     NonBlocking.check();
     CompletableFuture<Boolean> first = enter(key);
-    if (!first.isDone() && !await(first, deadlineNanos - threads.nanos())) {
-      leave(key, first);
-      throw new RejectedException(
-          Thread.currentThread().isInterrupted() ? Reason.INTERRUPTED : Reason.CONFLICT,
-          "stopped waiting for earlier updates of this instance; it is safe to retry"
-              + ErrorContext.of(key));
-    }
-    awaitPause(key);
-    return new Permit(() -> leave(key, first));
+    Steps<Boolean> wait =
+        first.isDone()
+            ? Steps.done(true)
+            : new Steps.Wait(threads, first, deadlineNanos - threads.nanos());
+    return wait.then(isFirst -> {
+      if (!isFirst) {
+        leave(key, first);
+        throw new RejectedException(
+            Thread.currentThread().isInterrupted() ? Reason.INTERRUPTED : Reason.CONFLICT,
+            "stopped waiting for earlier updates of this instance; it is safe to retry"
+                + ErrorContext.of(key));
+      }
+      return pause(key).as(over -> new Permit(() -> leave(key, first)));
+    });
   }
 
   /** Returns a permit without waiting, for a call that does not know its key in advance. */
@@ -163,21 +173,14 @@ public final class ContentionBackoff {
   }
 
   /** Waits while this process leaves a key to others. */
-  void awaitPause(Bytes key) {
+  Steps<Boolean> pause(Bytes key) {
     Win win = lastWin(key);
     long restNanos = win == null ? 0 : win.untilNanos() - threads.nanos();
-    if (restNanos > 0) {
-      await(new CompletableFuture<>(), restNanos);
-    }
+    return restNanos > 0 ? sleep(restNanos) : Steps.done(false);
   }
 
-  private boolean await(CompletableFuture<?> future, long nanos) {
-    try {
-      return threads.await(future, nanos);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+  private Steps<Boolean> sleep(long nanos) {
+    return new Steps.Wait(threads, new CompletableFuture<>(), nanos);
   }
 
   /** One read-modify-write call, including its retries. */
@@ -195,47 +198,48 @@ public final class ContentionBackoff {
      *
      * @param key the key whose writers should pause, if it is known
      */
-    void lost(@Nullable Bytes key) {
+    Steps<Permit> lost(@Nullable Bytes key) {
       losses++;
       if (key != null && losses >= SIGNAL_LOSSES) {
         var unused = backend.writeIdempotent(new LeaseGrantRequest(signalId(key), SIGNAL_SECONDS));
       }
-      if (losses <= YIELDING_LOSSES) {
-        long yieldNanos = (threads.nanos() - attemptNanos) / YIELD_DIVISOR;
-        await(new CompletableFuture<>(), Math.min(yieldNanos, PAUSE_NANOS_MAX));
-      }
-      attemptNanos = threads.nanos();
+      long yieldNanos = Math.min((threads.nanos() - attemptNanos) / YIELD_DIVISOR, PAUSE_NANOS_MAX);
+      return (losses <= YIELDING_LOSSES ? sleep(yieldNanos) : Steps.done(false))
+          .as(over -> {
+            attemptNanos = threads.nanos();
+            return this;
+          });
     }
 
     /** Records that an attempt has replaced a pair, or created the key. */
-    void won(Bytes key, @Nullable KeyValue replaced) {
+    Steps<Permit> won(Bytes key, @Nullable KeyValue replaced) {
       long nowNanos = threads.nanos();
       long tookNanos = nowNanos - attemptNanos;
       long version = replaced == null ? 0 : replaced.version();
       Win last = lastWin(key);
       boolean isOvertaken =
           losses > 0 || (last != null && version > 0 && version != last.version());
-      long pauseNanos = last == null ? 0 : last.pauseNanos();
-      long checkNanos = nowNanos + Math.max(CHECK_NANOS_MIN, CHECK_ATTEMPTS * tookNanos);
-      boolean isSignaled = false;
+      long laterNanos = nowNanos + Math.max(CHECK_NANOS_MIN, CHECK_ATTEMPTS * tookNanos);
       // A longer gap between its writes already leaves others more time than a pause.
-      if (last != null && attemptNanos - last.untilNanos() < PAUSE_NANOS_MAX) {
-        if (isOvertaken || nowNanos - last.checkNanos() >= 0) {
-          isSignaled = takeSignal(key);
-        } else {
-          checkNanos = last.checkNanos();
-        }
-      }
-      long sleepNanos = 0;
-      if (isOvertaken || isSignaled) {
-        pauseNanos = Math.max(4 * tookNanos / (1 + losses), isSignaled ? 2 * pauseNanos : 0);
-        pauseNanos = Math.min(pauseNanos, PAUSE_NANOS_MAX);
-        // Seeding with the time varies the pause between processes but keeps simulations
-        // deterministic.
-        sleepNanos = new SplittableRandom(nowNanos).nextLong(pauseNanos + 1);
-        checkNanos = nowNanos;
-      }
-      wins.set(slot(key), new Win(key, version + 1, pauseNanos, nowNanos + sleepNanos, checkNanos));
+      Win recent = last != null && attemptNanos - last.untilNanos() < PAUSE_NANOS_MAX ? last : null;
+      boolean looks = recent != null && (isOvertaken || nowNanos - recent.checkNanos() >= 0);
+      return (looks ? takeSignal(key, tookNanos) : Steps.done(false))
+          .as(isSignaled -> {
+            long pauseNanos = last == null ? 0 : last.pauseNanos();
+            long checkNanos = recent == null || looks ? laterNanos : recent.checkNanos();
+            long sleepNanos = 0;
+            if (isOvertaken || isSignaled) {
+              pauseNanos = Math.max(4 * tookNanos / (1 + losses), isSignaled ? 2 * pauseNanos : 0);
+              pauseNanos = Math.min(pauseNanos, PAUSE_NANOS_MAX);
+              // Seeding with the time varies the pause between processes but keeps simulations
+              // deterministic.
+              sleepNanos = new SplittableRandom(nowNanos).nextLong(pauseNanos + 1);
+              checkNanos = nowNanos;
+            }
+            long untilNanos = nowNanos + sleepNanos;
+            wins.set(slot(key), new Win(key, version + 1, pauseNanos, untilNanos, checkNanos));
+            return this;
+          });
     }
 
     @Override

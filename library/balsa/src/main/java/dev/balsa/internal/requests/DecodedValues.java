@@ -7,15 +7,16 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Caches the decoded values of a near map by key and revision. Thread-safe.
+ * Caches the decoded values of a near map, if they are {@link Immutable}. Thread-safe.
  *
- * @param <V> the value type; must be immutable, because all readers share the same objects
+ * @param <V> the value type
  */
 public final class DecodedValues<V> {
   /** The cache is cleared when it exceeds this size, so that reads need no lock or bookkeeping. */
   private static final int VALUES_MAX = 10_000;
 
-  private record Decoded<V>(long revision, V value) {}
+  /** A revision would not identify the value, because a cluster that is replaced reuses it. */
+  private record Decoded<V>(Bytes encoded, V value) {}
 
   private final Map<Bytes, Decoded<V>> values = new ConcurrentHashMap<>();
   private final Codec<V> codec;
@@ -31,15 +32,18 @@ public final class DecodedValues<V> {
   /** Returns the decoded value of a pair. */
   public V of(KeyValue pair) {
     Decoded<V> known = values.get(pair.key());
-    if (known != null && known.revision() == pair.modRevision()) {
+    if (known != null && known.encoded().equals(pair.value())) {
       return known.value();
     }
     V value = KeyHandle.decode(codec, pair);
+    if (!Immutable.is(value)) {
+      return value;
+    }
     if (known == null && values.size() >= VALUES_MAX) {
       values.clear();
     }
-    // Copy the key, which shares its array with the value.
-    values.put(Bytes.wrap(pair.key().toArray()), new Decoded<>(pair.modRevision(), value));
+    // Both are copied, because they may be parts of a much larger array.
+    values.put(pair.copyOfKey(), new Decoded<>(Bytes.wrap(pair.value().toArray()), value));
     return value;
   }
 }

@@ -120,28 +120,36 @@ public final class ExpiryLeases {
    * @param target the destination of the write; a transaction handles an ended lease in its commit
    * @param write receives the lease, which it must wait for
    */
-  public <R extends @Nullable Object> R use(
-      StoreRequests target, Duration timeToLive, Function<PendingResult<?, Timer>, R> write) {
-    long startNanos = requests.threads().nanos();
-    while (true) {
-      Timer timer = share(checked(timeToLive).toNanos());
-      if (target instanceof TransactionRequests transaction) {
-        transaction.timers.add(timer);
-      }
-      PendingResult<?, Timer> granted = requests.preparing(() -> timer.granted).as(id -> timer);
-      try {
-        return write.apply(granted);
-      } catch (RejectedException rejected) {
-        discardOrThrow(rejected, Set.of(timer));
-      }
-      if (timer.isOver) {
-        return write.apply(granted);
-      } else if (timer.sentNanos - startNanos >= 0) {
-        throw new RejectedException(
-            Reason.UNAVAILABLE,
-            "the lease for " + timeToLive + " has ended early or is full; it is safe to retry");
-      }
+  public <R extends @Nullable Object> Steps<R> use(
+      StoreRequests target,
+      Duration timeToLive,
+      Function<PendingResult<?, Timer>, Steps<R>> write) {
+    checked(timeToLive);
+    return Steps.deferred(() -> attempt(target, timeToLive, write, requests.threads().nanos()));
+  }
+
+  private <R extends @Nullable Object> Steps<R> attempt(
+      StoreRequests target,
+      Duration timeToLive,
+      Function<PendingResult<?, Timer>, Steps<R>> write,
+      long startNanos) {
+    Timer timer = share(timeToLive.toNanos());
+    if (target instanceof TransactionRequests transaction) {
+      transaction.timers.add(timer);
     }
+    PendingResult<?, Timer> granted = requests.preparing(() -> timer.granted).as(id -> timer);
+    return Steps.deferred(() -> write.apply(granted))
+        .ifRejected(rejected -> {
+          discardOrThrow(rejected, Set.of(timer));
+          if (timer.isOver) {
+            return write.apply(granted);
+          } else if (timer.sentNanos - startNanos >= 0) {
+            throw new RejectedException(
+                Reason.UNAVAILABLE,
+                "the lease for " + timeToLive + " has ended early or is full; it is safe to retry");
+          }
+          return attempt(target, timeToLive, write, startNanos);
+        });
   }
 
   /** Stops using leases if a write found one of them ended or full, and else rethrows. */

@@ -12,12 +12,10 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.DeleteRangeResponse;
-import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -35,145 +33,211 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
     return requests.range(RangeRequest.of(key)).<@Nullable T>as(found -> value(first(found)));
   }
 
-  public PendingResult<?, PutResponse> put(T value) {
-    return requests.write(putting(value), PutResponse.class);
+  /** What a put does to the expiry of its key. */
+  public sealed interface Expiry {
+    /** The key becomes permanent. */
+    Expiry NEVER = new Never();
+
+    /** The key keeps its time to live, if it has one. */
+    Expiry UNCHANGED = new Unchanged();
+
+    /** See {@link #NEVER}. */
+    record Never() implements Expiry {}
+
+    /** See {@link #UNCHANGED}. */
+    record Unchanged() implements Expiry {}
+
+    /** The key gets a new time to live, which must be in range. */
+    record After(Duration timeToLive) implements Expiry {
+      public After {
+        ExpiryLeases.checked(timeToLive);
+      }
+    }
   }
 
-  /** Puts a value that expires after the given time. */
-  public void put(T value, Duration timeToLive) {
-    expiring(putting(value), timeToLive, put -> requests.write(put, Response.class).await());
+  /** A write that is derived from the current pair, or null for none, and the call's result. */
+  private record Update<R extends @Nullable Object>(@Nullable RequestOp change, R result) {}
+
+  public KeyWrite<@Nullable Void> put(T value, Expiry expiry) {
+    PutRequest put = putting(value);
+    return writing(put, expiring(put, expiry, op -> requests.write(op, Response.class)))
+        .<@Nullable Void>as(done -> null);
   }
 
-  /** Puts a value, and returns the previous one or null. */
-  public @Nullable T getAndPut(T value) {
-    return value(requests.write(putting(value).withPrevKv(), PutResponse.class).await().prevKv());
+  /** Creates a write of this key that is a single request. */
+  public <R extends Response> KeyWrite<R> write(RequestOp operation, Class<R> kind) {
+    return writing(operation, requests.write(operation, kind));
+  }
+
+  /** Like {@link #write}; see {@link StoreRequests#writeBlind}. */
+  public KeyWrite<@Nullable Void> writeBlind(RequestOp operation) {
+    return this.<@Nullable Void>writing(operation, requests.writeBlind(operation));
+  }
+
+  private <R extends @Nullable Object> KeyWrite<R> writing(RequestOp operation, Steps<R> steps) {
+    return new KeyWrite<>(
+        requests, key, operation instanceof PutRequest put ? put.value().length() : 0, steps);
   }
 
   /** Puts a value if the key is absent. The result is the existing value or null. */
-  public PendingResult<?, @Nullable T> putIfAbsent(T value) {
-    return putIfAbsent(putting(value));
-  }
-
-  /** Puts an expiring value if the key is absent, and returns the existing value or null. */
-  public @Nullable T putIfAbsent(T value, Duration timeToLive) {
-    return this.<@Nullable T>expiring(putting(value), timeToLive, put -> putIfAbsent(put).await());
-  }
-
-  private PendingResult<?, @Nullable T> putIfAbsent(RequestOp put) {
-    return requests
-        .write(ifUnchanged(null, put), TxnResponse.class)
+  public KeyWrite<@Nullable T> putIfAbsent(T value, Expiry expiry) {
+    PutRequest put = putting(value);
+    return writing(put, attempt(null, put, expiry))
         .<@Nullable T>as(response -> response.succeeded() ? null : value(pair(response)));
   }
 
-  /** Puts a value if the key exists, and returns the previous value or null. */
-  public @Nullable T replace(T value) {
-    Compare exists = Compare.of(key, Compare.Target.VERSION, Compare.Relation.GREATER, 0);
-    var request = new TxnRequest(List.of(exists), List.of(putting(value).withPrevKv()), List.of());
-    TxnResponse response = requests.write(request, TxnResponse.class).await();
-    return response.succeeded()
-        ? value(response.responses().getFirst().as(PutResponse.class).prevKv())
-        : null;
+  /** Puts a value if the key exists. The result is the previous value or null. */
+  public KeyWrite<@Nullable T> replace(T value, Expiry expiry) {
+    return exchange(putting(value), /* creates= */ false, expiry);
   }
 
-  private <R extends @Nullable Object> R expiring(
-      PutRequest put, Duration ttl, Function<RequestOp, R> write) {
-    ExpiryLeases leases = requests.cluster().expiryLeases();
-    return leases.<R>use(requests, ttl, timer -> write.apply(timer.about(put).await().attach(put)));
+  /** Puts a value, or deletes the key for null. The result is the previous value or null. */
+  public KeyWrite<@Nullable T> getAndSet(@Nullable T value) {
+    return exchange(change(value), /* creates= */ value != null, Expiry.NEVER);
+  }
+
+  /** Decodes the previous value before the write, so that a failure to do so destroys nothing. */
+  private KeyWrite<@Nullable T> exchange(RequestOp change, boolean creates, Expiry expiry) {
+    Steps<@Nullable T> careful =
+        this.<@Nullable T>modify(
+            pair -> new Update<@Nullable T>(pair != null || creates ? change : null, value(pair)),
+            expiry);
+    // Without contention, a local read and one write are enough. A stale pair only fails the
+    // write's condition, but is no reason to give up without writing.
+    Function<RangeResponse, Steps<@Nullable T>> optimistic =
+        found -> {
+          KeyValue guess = first(found);
+          T previous = guess == null ? null : decodeOrNull(codec, guess);
+          return (guess == null ? creates : previous != null)
+              ? attempt(guess, change, expiry)
+                  .<@Nullable T>then(response ->
+                      response.succeeded() ? Steps.<@Nullable T>done(previous) : careful)
+              : careful;
+        };
+    return this.<@Nullable T>writing(
+        change, requests.guess(RangeRequest.of(key)).<@Nullable T>then(optimistic));
+  }
+
+  /** Decodes the value of a pair, or returns null if that fails. */
+  public static <T> @Nullable T decodeOrNull(Codec<T> codec, KeyValue pair) {
+    try {
+      return decode(codec, pair);
+    } catch (CodecException undecodable) {
+      return null;
+    }
+  }
+
+  private <R> Steps<R> expiring(
+      PutRequest put, Expiry expiry, Function<RequestOp, Steps<R>> write) {
+    return expiry instanceof Expiry.After(Duration timeToLive)
+        ? requests
+            .cluster()
+            .expiryLeases()
+            .use(
+                requests,
+                timeToLive,
+                granted -> granted.about(put).then(timer -> write.apply(timer.attach(put))))
+        : write.apply(put);
   }
 
   /** Deletes the key. The result is whether it existed. */
-  public PendingResult<?, Boolean> delete() {
-    return requests
-        .write(DeleteRangeRequest.of(key), DeleteRangeResponse.class)
+  public KeyWrite<Boolean> delete() {
+    return write(DeleteRangeRequest.of(key), DeleteRangeResponse.class)
         .as(response -> response.deleted() > 0);
-  }
-
-  /** Deletes the key, and returns the previous value or null. */
-  public @Nullable T getAndDelete() {
-    var request = new DeleteRangeRequest(key, Bytes.EMPTY, true);
-    List<KeyValue> deleted = requests.write(request, DeleteRangeResponse.class).await().prevKvs();
-    return deleted.isEmpty() ? null : value(deleted.getFirst());
   }
 
   /**
    * Replaces the value if it is stored as the expected one. Null means absent in both arguments.
    */
-  public boolean compareAndSet(@Nullable T expected, @Nullable T update) {
+  public KeyWrite<Boolean> compareAndSet(@Nullable T expected, @Nullable T update, Expiry expiry) {
     if (expected == null) {
-      return replaceIf(Objects::isNull, update);
+      return replaceIf(Objects::isNull, update, expiry);
     }
     // Decoding and encoding both sides removes differences such as another client's whitespace.
     Bytes wanted = encode(codec, codec.decode(codec.encode(expected)));
-    return replaceIf(value -> value != null && encode(codec, value).equals(wanted), update);
+    return replaceIf(value -> value != null && encode(codec, value).equals(wanted), update, expiry);
   }
 
   /** Replaces the value if it passes a test. Null means absent in both directions. */
-  public boolean replaceIf(Predicate<@Nullable T> test, @Nullable T update) {
+  public KeyWrite<Boolean> replaceIf(
+      Predicate<@Nullable T> test, @Nullable T update, Expiry expiry) {
     RequestOp change = change(update);
-    return modify(pair -> test.test(value(pair)) ? change : null, null);
+    Update<Boolean> passed = new Update<>(change, true);
+    return writing(
+        change,
+        modify(pair -> test.test(value(pair)) ? passed : new Update<>(null, false), expiry));
   }
 
-  /**
-   * Replaces the value with the result of a function. Null means absent in both directions.
-   *
-   * @param timeToLive the new time to live, or null to keep the current one
-   */
-  public @Nullable T compute(UnaryOperator<@Nullable T> function, @Nullable Duration timeToLive) {
+  /** Replaces the value with the result of a function. Null means absent in both directions. */
+  public @Nullable T compute(UnaryOperator<@Nullable T> function, Expiry expiry) {
     Objects.requireNonNull(function, "function");
-    List<@Nullable T> result = new ArrayList<>(1);
-    modify(
+    Function<@Nullable KeyValue, Update<@Nullable T>> decision =
         pair -> {
           T next =
               RetriedCode.<@Nullable T>call(
                   "the function of compute", () -> function.apply(value(pair)));
-          result.clear();
-          result.add(next);
-          if (next != null && timeToLive == null && pair != null && pair.lease() != 0) {
-            return putting(next).keepingLease();
-          }
-          return next == null && pair == null ? null : change(next);
-        },
-        timeToLive);
-    return result.getFirst();
+          return new Update<@Nullable T>(next == null && pair == null ? null : change(next), next);
+        };
+    return new KeyWrite<@Nullable T>(requests, key, 0, this.<@Nullable T>modify(decision, expiry))
+        .await();
   }
 
-  /**
-   * Applies the write that a function derives from the current pair, and repeats after a conflict.
-   * Returns false if the function returns null instead of a write.
-   */
-  private boolean modify(
-      Function<@Nullable KeyValue, @Nullable RequestOp> decision, @Nullable Duration timeToLive) {
-    if (requests instanceof Requests) {
-      // The wait for a permit would come before the check of the first read.
-      RetriedCode.check();
-    }
-    long deadlineNanos = requests.cluster().deadlineNanos();
-    try (ContentionBackoff.Permit permit = requests.acquirePermit(key)) {
-      KeyValue pair = first(requests.range(RangeRequest.of(key)).await());
-      while (true) {
-        RequestOp change = decision.apply(pair);
-        if (change == null) {
-          return false;
-        }
-        TxnResponse response = attempt(pair, change, timeToLive);
-        if (response.succeeded()) {
-          if (change instanceof PutRequest && requests instanceof Requests) {
-            permit.won(key, pair);
-          }
-          return true;
-        }
-        permit.lost(key);
-        pair = pair(response);
-        requests.cluster().rejectConflictAfter(deadlineNanos, key);
+  /** Applies the update that a function derives from the pair, and repeats after a conflict. */
+  private <R extends @Nullable Object> Steps<R> modify(
+      Function<@Nullable KeyValue, Update<R>> decision, Expiry expiry) {
+    return Steps.deferred(() -> {
+      if (requests instanceof Requests) {
+        // The wait for a permit would come before the check of the first read.
+        RetriedCode.check();
       }
-    }
+      long deadlineNanos = requests.cluster().deadlineNanos();
+      return requests
+          .acquirePermit(key)
+          .then(permit ->
+              Steps.deferred(() ->
+                      requests
+                          .range(RangeRequest.of(key))
+                          .then(found ->
+                              retry(first(found), decision, expiry, permit, deadlineNanos)))
+                  .andFinally(permit::close));
+    });
   }
 
-  private TxnResponse attempt(
-      @Nullable KeyValue pair, RequestOp change, @Nullable Duration timeToLive) {
-    return timeToLive != null && change instanceof PutRequest put
-        ? expiring(put, timeToLive, leased -> attempt(pair, leased, null))
-        : requests.write(ifUnchanged(pair, change), TxnResponse.class).await();
+  private <R extends @Nullable Object> Steps<R> retry(
+      @Nullable KeyValue pair,
+      Function<@Nullable KeyValue, Update<R>> decision,
+      Expiry expiry,
+      ContentionBackoff.Permit permit,
+      long deadlineNanos) {
+    Update<R> update = decision.apply(pair);
+    RequestOp change = update.change();
+    if (change == null) {
+      return Steps.done(update.result());
+    }
+    return attempt(pair, change, expiry)
+        .then(response -> {
+          if (response.succeeded()) {
+            return change instanceof PutRequest && requests instanceof Requests
+                ? permit.won(key, pair).as(same -> update.result())
+                : Steps.done(update.result());
+          }
+          return permit
+              .lost(key)
+              .then(same -> {
+                requests.cluster().rejectConflictAfter(deadlineNanos, key);
+                return retry(pair(response), decision, expiry, permit, deadlineNanos);
+              });
+        });
+  }
+
+  private Steps<TxnResponse> attempt(@Nullable KeyValue pair, RequestOp change, Expiry expiry) {
+    Function<RequestOp, Steps<TxnResponse>> write =
+        operation -> requests.write(ifUnchanged(pair, operation), TxnResponse.class);
+    if (!(change instanceof PutRequest put)) {
+      return write.apply(change);
+    }
+    boolean keepsLease = expiry instanceof Expiry.Unchanged && pair != null && pair.lease() != 0;
+    return expiring(keepsLease ? put.keepingLease() : put, expiry, write);
   }
 
   private TxnRequest ifUnchanged(@Nullable KeyValue pair, RequestOp change) {

@@ -1,5 +1,6 @@
 package dev.balsa.internal.requests;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.internal.backend.ErrorContext;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.threads.NonBlocking;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param <A> the response type
  * @param <T> the mapped result type
  */
-public final class PendingResult<A, T extends @Nullable Object> {
+public final class PendingResult<A extends @Nullable Object, T extends @Nullable Object>
+    implements Steps<T> {
   private final Supplier<CompletableFuture<A>> request;
   private final Function<A, T> mapper;
   private final BlockingCall blockingCall;
@@ -49,6 +51,7 @@ public final class PendingResult<A, T extends @Nullable Object> {
   }
 
   /** Returns the same request with an additional mapping of its result. */
+  @Override
   public <U extends @Nullable Object> PendingResult<A, U> as(Function<T, U> next) {
     return new PendingResult<>(
         request,
@@ -69,6 +72,7 @@ public final class PendingResult<A, T extends @Nullable Object> {
   }
 
   /** Sends the request and waits. The mapping runs on the calling thread. */
+  @Override
   public T await() {
     NonBlocking.check();
     precondition.run();
@@ -109,8 +113,23 @@ public final class PendingResult<A, T extends @Nullable Object> {
     }
   }
 
+  @Override
+  public CompletableFuture<T> start() {
+    return blockingCall.threads().after(converted(request.get()), mapper);
+  }
+
+  /** Like {@link #async}, but sends the request in its turn among the writes of a key. */
+  CompletableFuture<T> async(WriteOrder order, Bytes key, boolean alone, long sizeBytes) {
+    Supplier<CompletableFuture<A>> inTurn = () -> order.run(key, alone, sizeBytes, request);
+    return new PendingResult<>(inTurn, mapper, blockingCall, precondition, onAsync).async();
+  }
+
   private CompletableFuture<A> converted(CompletableFuture<A> response) {
+    Thread caller = Thread.currentThread();
     return response.exceptionallyCompose(failure ->
-        CompletableFuture.failedFuture(Failures.convert(failure, blockingCall.subject().get())));
+        CompletableFuture.failedFuture(
+            blockingCall
+                .failures()
+                .record(caller, Failures.convert(failure, blockingCall.subject().get()))));
   }
 }

@@ -12,12 +12,14 @@ import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.CallbackList;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.internal.threads.Workers;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
@@ -46,6 +48,8 @@ public final class Requests implements StoreRequests {
   private final Executor workers;
   private final CallbackList<Object> listeners;
   private final RangeCopies copies = new RangeCopies(this);
+  private final WriteOrder order = new WriteOrder(this);
+  private final LastFailures lastFailures = new LastFailures();
 
   private final Set<CompletableFuture<?>> asyncWrites = ConcurrentHashMap.newKeySet();
   private final AtomicInteger waitingListeners = new AtomicInteger();
@@ -59,6 +63,7 @@ public final class Requests implements StoreRequests {
     this.listeners = new CallbackList<>(threads);
     this.backoff = new ContentionBackoff(backend);
     this.expiryLeases = new ExpiryLeases(this);
+    threads.reserveUntil(backend.stopped());
   }
 
   public Backend backend() {
@@ -90,6 +95,46 @@ public final class Requests implements StoreRequests {
     return writing(() -> send(request), kind::cast).about(request);
   }
 
+  @Override
+  public <T extends @Nullable Object> T await(KeyWrite<T> write) {
+    awaitTurn(write.key(), !(write.steps() instanceof PendingResult));
+    return write.steps().await();
+  }
+
+  @Override
+  public <T extends @Nullable Object> CompletableFuture<T> async(KeyWrite<T> write) {
+    try {
+      if (backend.replica() != null) {
+        // A member rejects the write of a state machine even if another thread would send it.
+        NonBlocking.check();
+      }
+    } catch (IllegalStateException inMachine) {
+      return CompletableFuture.failedFuture(inMachine);
+    }
+    return write.steps() instanceof PendingResult<?, T> single
+        ? single.async(order, write.key(), /* alone= */ false, write.sizeBytes())
+        : this.<T, T>writing(write.steps()::start, result -> result)
+            .async(order, write.key(), /* alone= */ true, write.sizeBytes());
+  }
+
+  @Override
+  public void writeInOrder(RequestOp operation) {
+    awaitEarlierWrites(operation);
+    writeBlind(operation).await();
+  }
+
+  /** Waits until a request can no longer overtake an asynchronous write of one of its keys. */
+  void awaitEarlierWrites(Request request) {
+    order.delayedKeys(request).forEach(key -> awaitTurn(key, /* alone= */ false));
+  }
+
+  private void awaitTurn(Bytes key, boolean alone) {
+    CompletableFuture<Boolean> turn = order.turn(key, alone);
+    if (turn != null) {
+      reading(() -> turn).about(() -> ErrorContext.of(key)).await();
+    }
+  }
+
   /** Sends a write, which later reads of a near cache reflect. */
   public CompletableFuture<Response> send(Request request) {
     CompletableFuture<Response> response = backend.write(request);
@@ -98,14 +143,15 @@ public final class Requests implements StoreRequests {
         : response;
   }
 
-  private <A, R> PendingResult<A, R> writing(
+  private <A extends @Nullable Object, R extends @Nullable Object> PendingResult<A, R> writing(
       Supplier<CompletableFuture<A>> request, Function<A, R> mapper) {
     return new PendingResult<>(
         request, mapper, call(BlockingCall.Kind.WRITE), RetriedCode::check, this::track);
   }
 
   private BlockingCall call(BlockingCall.Kind kind) {
-    return new BlockingCall(threads, 2L * backend.requestTimeoutMillis() + 1000, kind, () -> "");
+    return new BlockingCall(
+        threads, 2L * backend.requestTimeoutMillis() + 1000, kind, () -> "", lastFailures);
   }
 
   /** Makes {@link #awaitAsyncWrites} wait for a future. */
@@ -161,6 +207,12 @@ public final class Requests implements StoreRequests {
   }
 
   @Override
+  public PendingResult<?, RangeResponse> guess(RangeRequest range) {
+    return read(new ReadMode.AtLeast(0), range)
+        .as(response -> response.responses().getFirst().as(RangeResponse.class));
+  }
+
+  @Override
   public PendingResult<?, RangeResponse> cached(
       RangeRequest structure, RangeRequest range, long staleMillisMax) {
     Replica own = backend.replica();
@@ -191,12 +243,16 @@ public final class Requests implements StoreRequests {
     return new PendingResult<>(step, value -> value, call(BlockingCall.Kind.READ));
   }
 
+  public LastFailures lastFailures() {
+    return lastFailures;
+  }
+
   public ExpiryLeases expiryLeases() {
     return expiryLeases;
   }
 
   @Override
-  public ContentionBackoff.Permit acquirePermit(Bytes key) {
+  public Steps<ContentionBackoff.Permit> acquirePermit(Bytes key) {
     return backoff.acquire(key, deadlineNanos());
   }
 
@@ -221,9 +277,11 @@ public final class Requests implements StoreRequests {
   /** Gives up on a contended key or prefix once the deadline has passed. */
   public void rejectConflictAfter(long deadlineNanos, Bytes key) {
     if (isOver(deadlineNanos)) {
-      throw new RejectedException(
-          RejectedException.Reason.CONFLICT,
-          "too many concurrent writes; it is safe to retry" + ErrorContext.of(key));
+      throw lastFailures.record(
+          Thread.currentThread(),
+          new RejectedException(
+              RejectedException.Reason.CONFLICT,
+              "too many concurrent writes; it is safe to retry" + ErrorContext.of(key)));
     }
   }
 

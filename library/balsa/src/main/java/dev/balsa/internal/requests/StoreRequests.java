@@ -6,6 +6,7 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The destination of a data structure's requests: the cluster or a transaction. */
@@ -29,8 +30,26 @@ public interface StoreRequests {
   PendingResult<?, RangeResponse> cached(
       RangeRequest structure, RangeRequest range, long staleMillisMax);
 
+  /** Creates a read that may be stale, as the first guess of a conditional write. */
+  default PendingResult<?, RangeResponse> guess(RangeRequest range) {
+    return range(range);
+  }
+
   /** Waits until the caller may start a read-modify-write of a key. */
-  ContentionBackoff.Permit acquirePermit(Bytes key);
+  Steps<ContentionBackoff.Permit> acquirePermit(Bytes key);
+
+  /** Implements {@link KeyWrite#await}. */
+  default <T extends @Nullable Object> T await(KeyWrite<T> write) {
+    return write.steps().await();
+  }
+
+  /** Implements {@link KeyWrite#async}. */
+  <T extends @Nullable Object> CompletableFuture<T> async(KeyWrite<T> write);
+
+  /** Sends a write of several keys after the earlier asynchronous writes of each, and waits. */
+  default void writeInOrder(RequestOp operation) {
+    writeBlind(operation).await();
+  }
 
   /** Returns the requests of the instance, outside any transaction. */
   Requests cluster();

@@ -122,7 +122,7 @@ public final class TransactionRequests implements StoreRequests {
     return range(range);
   }
 
-  private <T> PendingResult<?, T> result(Supplier<T> work) {
+  private <T extends @Nullable Object> PendingResult<?, T> result(Supplier<T> work) {
     requireOpen();
     return cluster.result(() -> {
       try {
@@ -407,7 +407,7 @@ public final class TransactionRequests implements StoreRequests {
     RangeResponse response = fetched.get(range);
     if (response == null) {
       if (revision == 0) {
-        cluster.backoff().awaitPause(range.key());
+        cluster.backoff().pause(range.key()).await();
       }
       try {
         response = cluster.range(range.at(revision)).await();
@@ -533,18 +533,25 @@ public final class TransactionRequests implements StoreRequests {
     KeyValue next =
         old == null ? null : written.getOrDefault(old.key(), Optional.empty()).orElse(null);
     var request = new TxnRequest(List.copyOf(conditions), writes, List.of());
+    cluster.awaitEarlierWrites(request);
     TxnResponse response = cluster.write(request, TxnResponse.class).await();
     if (!response.succeeded()) {
-      call.lost(next == null ? null : next.key());
+      call.lost(next == null ? null : next.key()).await();
     } else if (next != null) {
-      call.won(next.key(), old);
+      call.won(next.key(), old).await();
     }
     return response.succeeded();
   }
 
   @Override
-  public ContentionBackoff.Permit acquirePermit(Bytes key) {
-    return cluster.backoff().immediatePermit();
+  public Steps<ContentionBackoff.Permit> acquirePermit(Bytes key) {
+    return Steps.done(cluster.backoff().immediatePermit());
+  }
+
+  /** Runs all steps now, because only the thread of the body may use the transaction. */
+  @Override
+  public <T extends @Nullable Object> CompletableFuture<T> async(KeyWrite<T> write) {
+    return this.<T>result(write.steps()::await).async();
   }
 
   @Override

@@ -105,7 +105,7 @@ class DataSeedsTest {
           calls.get(run.random.nextInt(calls.size())).run(program);
         }
       });
-      Balsa member = run.writableMember();
+      Balsa member = run.cluster.member(1);
       assertThat(member.counter("c").get()).isBetween(sums.completed.last(), sums.begun);
       assertThat(99_999 - member.latch("l", 99_999).count())
           .isBetween(counts.completed.last(), counts.begun);
@@ -184,10 +184,16 @@ class DataSeedsTest {
           pending.decrementAndGet();
         }
       });
-      List<Long> removed = values(run.history("/queue/q/ready/").map(Change::before));
-      assertThat(values(run.history("/queue/q/ready/").map(Change::after)))
+      List<Change> changes = run.history("/queue/q/ready/").toList();
+      // A take claims an element by deleting it, or by rewriting it along with a marker.
+      assertThat(values(changes.stream().map(Change::after)).stream().distinct())
           .as("first in, first out")
-          .startsWith(removed.toArray(Long[]::new));
+          .startsWith(
+              values(changes.stream().map(Change::before)).stream()
+                  .distinct()
+                  .toArray(Long[]::new));
+      List<Long> removed =
+          values(changes.stream().filter(change -> change.after() == null).map(Change::before));
       assertThat(taken)
           .as("at most once")
           .doesNotHaveDuplicates()
@@ -233,7 +239,7 @@ class DataSeedsTest {
       Map<Program, Heard> heard = new LinkedHashMap<>();
       AtomicLong revision = new AtomicLong();
       run.always(() -> revision.set(run.revision()));
-      run.play(program -> {
+      run.playWithoutFinalWrite(program -> {
         DistributedMap<String, Integer> map = program.balsa.map("m", Integer.class);
         if (!heard.containsKey(program)) {
           long current = run.random.nextBoolean() ? revision.get() : map.page(1).revision();

@@ -27,6 +27,7 @@ import dev.balsa.internal.remote.RemoteBalsa;
 import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.Retries;
+import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.LeaseGrantRequest;
@@ -59,6 +60,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.logging.Logger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -239,7 +241,8 @@ class FailureCleanupTest {
               }
               if (isFull
                   && method.getName().equals("write")
-                  && arguments[0] instanceof TxnRequest) {
+                  && arguments[0] instanceof TxnRequest txn
+                  && !txn.success().stream().allMatch(DeleteRangeRequest.class::isInstance)) {
                 return CompletableFuture.failedFuture(new KvException(KvError.NO_SPACE));
               }
               if (isUnavailable && method.getName().equals("write")) {
@@ -612,6 +615,19 @@ class FailureCleanupTest {
       assertThat(logged).hasSize(3).allMatch(line -> line.contains("authentication failed"));
     } finally {
       loggers.forEach(logger -> logger.setFilter(null));
+    }
+  }
+
+  @Test
+  void consumerWithoutALeaseDrainsFullStoreBehindAnOpenDelivery() throws Exception {
+    try (TestCluster small = new TestCluster(2, 1, builder -> builder.quotaBytes(32 << 10))) {
+      DistributedQueue<String> queue = small.member(1).queue("q", String.class);
+      queue.put("held");
+      queue.receive();
+      assertThatThrownBy(() -> IntStream.range(0, 1000).forEach(i -> queue.put("" + i % 10)))
+          .hasMessageContaining("space");
+      DistributedQueue<String> consumer = small.member(2).queue("q", String.class);
+      assertThat(List.of(consumer.take(), consumer.take())).containsExactly("0", "1");
     }
   }
 }

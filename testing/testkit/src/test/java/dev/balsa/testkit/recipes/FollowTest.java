@@ -118,7 +118,7 @@ class FollowTest {
   }
 
   @Test
-  void leavesOutWhatItCannotDecode() {
+  void getsNoStateWhileItCannotDecode() {
     List<Optional<Integer>> values = new ArrayList<>();
     other.putAll(Map.of("a", 1, "b", 2));
     client.value("v", Integer.class).set(1);
@@ -128,7 +128,7 @@ class FollowTest {
     client.map("m", String.class).put("a", "text");
     client.value("v", String.class).set("text");
     settle();
-    assertThat(states.getLast()).isEqualTo(Map.of("b", 2));
+    assertThat(states).containsExactly(Map.of("a", 1, "b", 2));
     assertThat(values).containsExactly(Optional.of(1));
 
     other.put("a", 3);

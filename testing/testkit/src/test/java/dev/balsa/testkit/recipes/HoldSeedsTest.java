@@ -424,7 +424,7 @@ class HoldSeedsTest {
           }
         }
       });
-      BalsaMember member = run.writableMember();
+      BalsaMember member = run.cluster.member(1);
       List<Long> found = new ArrayList<>(member.map("shipped", Long.class).all().values());
       DistributedQueue<Long> queue = member.queue("q", Long.class);
       while (queue.size() > 0) {

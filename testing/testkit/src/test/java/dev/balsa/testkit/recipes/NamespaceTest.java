@@ -28,9 +28,10 @@ class NamespaceTest {
     balsa.value(name, Long.class).set(1L);
     assertThat(balsa.map(name, Long.class).putIfAbsent("k", 1L, Duration.ofMinutes(10))).isNull();
     assertThat(balsa.map(name, Long.class).register("r", 2L).hold()).isNotNull();
-    assertThat(first(balsa, balsa.map(name, Long.class)::follow))
-        .isEqualTo(Map.of("k", 1L, "r", 2L));
-    assertThat(first(balsa, balsa.value(name, Long.class)::follow)).isEqualTo(Optional.of(1L));
+    Map<String, Long> entries = first(balsa, balsa.map(name, Long.class)::follow);
+    assertThat(entries).isEqualTo(Map.of("k", 1L, "r", 2L));
+    Optional<Long> value = first(balsa, balsa.value(name, Long.class)::follow);
+    assertThat(value).isEqualTo(Optional.of(1L));
     assertThat(balsa.set(name, Long.class).add(1L)).isTrue();
     balsa.deque(name, Long.class).addLast(1L);
     assertThat(balsa.deque(name, Long.class).size()).isOne();

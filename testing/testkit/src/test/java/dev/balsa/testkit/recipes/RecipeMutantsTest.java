@@ -136,9 +136,9 @@ class RecipeMutantsTest {
               "each element has its effect once"),
           new Bug(
               "take does not remove its element",
-              "engine/kv/src/main/java/dev/balsa/kv/CommandExecutor",
-              "draft.delete(element);",
-              "if (element.modRevision() % 9 > 0) draft.delete(element);",
+              RECIPES + "queue/Takes",
+              "consumer.available().deleteHead(head)",
+              "head.modRevision() % 9 == 0 || consumer.available().deleteHead(head)",
               "DataSeedsTest.takes",
               "at most once"),
           new Bug(
@@ -182,7 +182,7 @@ class RecipeMutantsTest {
           new Bug(
               "decoded values are cached by key only",
               LIBRARY + "internal/requests/DecodedValues",
-              "&& known.revision() == pair.modRevision()",
+              "&& known.encoded().equals(pair.value())",
               "",
               "DataSeedsTest.nearCache",
               "reads show own writes"),

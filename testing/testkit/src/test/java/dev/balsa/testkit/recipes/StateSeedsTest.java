@@ -3,6 +3,7 @@ package dev.balsa.testkit.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.Balsa;
+import dev.balsa.exception.CodecException;
 import dev.balsa.exception.LockLostException;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.Hold;
@@ -20,8 +21,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -172,10 +175,14 @@ class StateSeedsTest {
       this.run = run;
       this.program = program;
       this.offered = new long[] {acknowledged, acknowledged};
+      var map = map(program.balsa);
+      var value = program.balsa.value("writes", Long.class);
+      Consumer<Optional<Long>> onValue = writes -> receive(1, writes.orElse(0L));
+      Consumer<CodecException> never = thrown -> run.check(false, "every state can be decoded");
       this.subscriptions =
-          List.of(
-              map(program.balsa).follow(this::receive),
-              program.balsa.value("writes", Long.class).follow(n -> receive(1, n.orElse(0L))));
+          acknowledged % 2 == 0
+              ? List.of(map.follow(this::receive), value.follow(onValue))
+              : List.of(map.follow(this::receive, never), value.follow(onValue, never));
     }
 
     private void receive(Map<String, Long> state) {

@@ -86,6 +86,7 @@ final class StructureCalls {
     StructureCalls drawn = new StructureCalls(random);
     drawn.addMapReads();
     drawn.addMapWrites();
+    drawn.addConditionalMapWrites();
     drawn.addCollectionViews();
     drawn.addIdioms();
     drawn.addValue();
@@ -123,6 +124,11 @@ final class StructureCalls {
     call("map.getAsync", s -> s.map.getAsync(key).join(), m -> m.map.get(key));
     call("map.containsKey", s -> s.map.containsKey(key), m -> m.map.containsKey(key));
     call("map.all", s -> s.map.all(), m -> m.map);
+    call(
+        "map.containsKeyAsync",
+        s -> s.map.containsKeyAsync(key).join(),
+        m -> m.map.containsKey(key));
+    call("map.sizeAsync", s -> s.map.sizeAsync().join(), m -> m.map.size());
     call("map.keys", s -> s.map.keys(), StructuresModel::keys);
     call("map.size", s -> s.map.size(), m -> m.map.size());
     call("map.page", s -> pages(s.map.page(limit)), m -> pages(m, each -> true));
@@ -172,14 +178,18 @@ final class StructureCalls {
         "map.putIfAbsent with time",
         s -> s.map.putIfAbsent(key, next, time),
         m -> m.putIfAbsent(key, next, hours));
+    run(
+        "map.putAsync with time",
+        s -> s.map.putAsync(key, next, time).join(),
+        m -> m.write(key, next, hours));
     call(
-        "map.replace",
-        s -> s.map.replace(key, next),
-        m -> m.map.containsKey(key) ? m.write(key, next, PERMANENT) : null);
+        "map.putIfAbsentAsync with time",
+        s -> s.map.putIfAbsentAsync(key, next, time).join(),
+        m -> m.putIfAbsent(key, next, hours));
     call(
-        "map.compareAndSet",
-        s -> s.map.compareAndSet(key, expectedOrAbsent, next),
-        m -> m.writeIf(Objects.equals(m.map.get(key), expectedOrAbsent), key, next));
+        "map.removeAsync expected",
+        s -> s.map.removeAsync(key, expected).join(),
+        m -> replace(m, null));
     call(
         "map.compute", s -> s.map.compute(key, function), m -> m.computeKeepingTime(key, function));
     call(
@@ -192,6 +202,65 @@ final class StructureCalls {
     call("map.remove expected", s -> s.map.remove(key, expected), m -> replace(m, null));
     Consumer<StructuresModel> clear = m -> m.keys().forEach(each -> m.write(each, null, PERMANENT));
     run("map.clear", s -> s.map.clear(), clear);
+  }
+
+  private void addConditionalMapWrites() {
+    Function<StructuresModel, Integer> kept = m -> m.hoursToLive.getOrDefault(key, PERMANENT);
+    call("map.replace", s -> s.map.replace(key, next), m -> replaceIfPresent(m, PERMANENT));
+    call(
+        "map.replaceAsync",
+        s -> s.map.replaceAsync(key, next).join(),
+        m -> replaceIfPresent(m, PERMANENT));
+    call(
+        "map.replace with time",
+        s -> s.map.replace(key, next, time),
+        m -> replaceIfPresent(m, hours));
+    call(
+        "map.replaceAsync with time",
+        s -> s.map.replaceAsync(key, next, time).join(),
+        m -> replaceIfPresent(m, hours));
+    call(
+        "map.replaceKeepingTtl",
+        s -> s.map.replaceKeepingTtl(key, next),
+        m -> replaceIfPresent(m, kept.apply(m)));
+    call(
+        "map.replaceKeepingTtlAsync",
+        s -> s.map.replaceKeepingTtlAsync(key, next).join(),
+        m -> replaceIfPresent(m, kept.apply(m)));
+    call(
+        "map.compareAndSet",
+        s -> s.map.compareAndSet(key, expectedOrAbsent, next),
+        m -> compareAndSet(m, PERMANENT));
+    call(
+        "map.compareAndSetAsync",
+        s -> s.map.compareAndSetAsync(key, expectedOrAbsent, next).join(),
+        m -> compareAndSet(m, PERMANENT));
+    call(
+        "map.compareAndSet with time",
+        s -> s.map.compareAndSet(key, expectedOrAbsent, next, time),
+        m -> compareAndSet(m, hours));
+    call(
+        "map.compareAndSetAsync with time",
+        s -> s.map.compareAndSetAsync(key, expectedOrAbsent, next, time).join(),
+        m -> compareAndSet(m, hours));
+    call(
+        "map.compareAndSetKeepingTtl",
+        s -> s.map.compareAndSetKeepingTtl(key, expectedOrAbsent, next),
+        m -> compareAndSet(m, kept.apply(m)));
+    call(
+        "map.compareAndSetKeepingTtlAsync",
+        s -> s.map.compareAndSetKeepingTtlAsync(key, expectedOrAbsent, next).join(),
+        m -> compareAndSet(m, kept.apply(m)));
+  }
+
+  private @Nullable Long replaceIfPresent(StructuresModel model, int hoursToLive) {
+    return model.map.containsKey(key) ? model.write(key, next, hoursToLive) : null;
+  }
+
+  private boolean compareAndSet(StructuresModel model, int hoursToLive) {
+    return runIf(
+        Objects.equals(model.map.get(key), expectedOrAbsent),
+        () -> model.write(key, next, hoursToLive));
   }
 
   private boolean replace(StructuresModel model, @Nullable Long update) {
@@ -252,6 +321,10 @@ final class StructureCalls {
         "value.compareAndSet",
         s -> s.value.compareAndSet(expectedOrAbsent, next),
         m -> runIf(Objects.equals(m.value, expectedOrAbsent), () -> m.value = next));
+    call(
+        "value.compareAndSetAsync",
+        s -> s.value.compareAndSetAsync(expectedOrAbsent, next).join(),
+        m -> runIf(Objects.equals(m.value, expectedOrAbsent), () -> m.value = next));
     call("value.compute", s -> s.value.compute(function), m -> m.value = function.apply(m.value));
     run("value.clear", s -> s.value.clear(), m -> m.value = null);
     run("value.clearAsync", s -> s.value.clearAsync().join(), m -> m.value = null);
@@ -279,6 +352,13 @@ final class StructureCalls {
         "counter.compareAndSet",
         s -> s.counter.compareAndSet(expected, next),
         m -> runIf(m.counter == expected, () -> m.counter = next));
+    call("counter.getAsync", s -> s.counter.getAsync().join(), m -> m.counter);
+    run("counter.setAsync", s -> s.counter.setAsync(next).join(), m -> m.counter = next);
+    call(
+        "counter.compareAndSetAsync",
+        s -> s.counter.compareAndSetAsync(expected, next).join(),
+        m -> runIf(m.counter == expected, () -> m.counter = next));
+    run("counter.clearAsync", s -> s.counter.clearAsync().join(), m -> m.counter = 0);
     run("counter.clear", s -> s.counter.clear(), m -> m.counter = 0);
   }
 
@@ -329,6 +409,8 @@ final class StructureCalls {
     call("map.local of a key", s -> s.map.local(key).value(), m -> m.map.get(key));
     call("map.local", s -> s.map.local().value(), m -> m.map);
     call("value.local", s -> s.value.local().value(), m -> m.value);
+    call("map.localAsync", s -> s.map.localAsync(key).join().value(), m -> m.map.get(key));
+    call("value.localAsync", s -> s.value.localAsync().join().value(), m -> m.value);
     call("deque.local", s -> s.deque.local().value(), m -> m.deque);
     run(
         "asMap.replaceAll",

@@ -1,0 +1,159 @@
+package dev.balsa.contract;
+
+import static dev.balsa.contract.Deployment.newName;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.balsa.codec.Codec;
+import dev.balsa.exception.CodecException;
+import dev.balsa.exception.HoldEndedException;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.requests.KeyLayout;
+import dev.balsa.recipes.DistributedCounter;
+import dev.balsa.recipes.DistributedLock;
+import dev.balsa.recipes.DistributedMap;
+import dev.balsa.recipes.DistributedQueue;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** No call loses what it cannot decode, shares what it has decoded, or hides a failure. */
+interface DecodingContract extends TwoInstances {
+  record OldOrder(int number) {}
+
+  /** An order of a later release. */
+  record NewOrder(int number, String note) {}
+
+  record Tagged(List<String> tags) {}
+
+  @Test
+  default void takeKeepsWhatItCannotDecodeAndDeliversLaterElements() throws Exception {
+    String name = newName();
+    DistributedQueue<OldOrder> old = first().queue(name, OldOrder.class);
+    DistributedQueue<NewOrder> current = second().queue(name, NewOrder.class);
+    IntStream.range(0, 3).forEach(number -> current.put(new NewOrder(number, "new")));
+    old.put(new OldOrder(3));
+    assertThatThrownBy(old::take).isInstanceOf(CodecException.class);
+    assertThatThrownBy(() -> old.poll(Duration.ZERO)).isInstanceOf(CodecException.class);
+    assertThatThrownBy(old.asBlockingQueue()::poll).isInstanceOf(CodecException.class);
+    assertThat(old.take()).isEqualTo(new OldOrder(3));
+    assertThat(old.size()).isEqualTo(3);
+
+    assertThat(List.of(current.take(), current.take())).doesNotHaveDuplicates();
+    assertThat(first().queue(name, Codec.bytes()).take()).asString().contains("new");
+    assertThat(old.size()).isZero();
+  }
+
+  @Test
+  default void callThatCannotDecodeThePreviousValueChangesNothing() {
+    String name = newName();
+    DistributedMap<String, OldOrder> old = first().map(name, OldOrder.class);
+    DistributedMap<String, NewOrder> current = second().map(name, NewOrder.class);
+    current.put("k", new NewOrder(1, "new"));
+    OldOrder order = new OldOrder(2);
+    List<Function<DistributedMap<String, OldOrder>, ?>> calls =
+        List.of(
+            map -> map.replace("k", order),
+            map -> map.replace("k", order, Duration.ofHours(1)),
+            map -> map.replaceKeepingTtl("k", order),
+            map -> map.asMap().put("k", order),
+            map -> map.asMap().remove("k"),
+            map -> map.remove("k", order));
+    for (var call : calls) {
+      assertThatThrownBy(() -> call.apply(old)).isInstanceOf(CodecException.class);
+      first()
+          .runInTransaction(tx ->
+              assertThatThrownBy(() -> call.apply(old.within(tx)))
+                  .isInstanceOf(CodecException.class));
+    }
+    assertThatThrownBy(old.replaceAsync("k", order)::join).hasCauseInstanceOf(CodecException.class);
+    assertThat(current.all()).containsExactly(Map.entry("k", new NewOrder(1, "new")));
+  }
+
+  @Test
+  default void followerIsToldWhyItWaitsAndResumesWhenAllEntriesDecode() {
+    String name = newName();
+    DistributedMap<String, OldOrder> old = first().map(name, OldOrder.class);
+    DistributedMap<String, NewOrder> current = second().map(name, NewOrder.class);
+    List<Map<String, OldOrder>> states = new CopyOnWriteArrayList<>();
+    List<CodecException> reasons = new CopyOnWriteArrayList<>();
+    old.put("a", new OldOrder(1));
+    try (var _ = old.follow(states::add, reasons::add)) {
+      until("the first state arrives", () -> !states.isEmpty());
+      current.putAll(Map.of("a", new NewOrder(2, ""), "b", new NewOrder(2, "")));
+      until("the follower is told", () -> reasons.size() == 1);
+      old.put("a", new OldOrder(3));
+      until("the follower is told of the other entry", () -> reasons.size() == 2);
+      assertThat(reasons.getFirst()).hasMessageContaining("/a is replaced or removed");
+      assertThat(reasons.getLast()).hasMessageContaining("/b is replaced or removed");
+      old.remove("b");
+      until("the follower resumes", () -> states.size() > 1);
+    }
+    assertThat(states).containsOnly(Map.of("a", new OldOrder(1)), Map.of("a", new OldOrder(3)));
+  }
+
+  @Test
+  default void followerOfAValueIsToldWhyItWaits() {
+    String name = newName();
+    second().value(name, String.class).set("text");
+    List<Object> calls = new CopyOnWriteArrayList<>();
+    try (var _ = first().value(name, OldOrder.class).follow(calls::add, calls::add)) {
+      until("the follower is told", () -> !calls.isEmpty());
+      second().value(name, OldOrder.class).set(new OldOrder(1));
+      until("the follower resumes", () -> calls.contains(Optional.of(new OldOrder(1))));
+    }
+    assertThat(calls).first().isInstanceOf(CodecException.class);
+  }
+
+  @Test
+  default void changingAReturnedValueAffectsNoLaterRead() {
+    DistributedMap<String, Tagged> map = first().map(newName(), Tagged.class);
+    Tagged stored = new Tagged(List.of("stored"));
+    map.put("a", stored);
+    try (var near = map.near(Duration.ofHours(1))) {
+      near.get("a").tags().clear();
+      near.all().get("a").tags().clear();
+      assertThat(near.get("a")).isEqualTo(stored);
+    }
+    List<Map<String, Tagged>> states = new CopyOnWriteArrayList<>();
+    try (var _ = map.follow(states::add)) {
+      until("the first state arrives", () -> !states.isEmpty());
+      states.getFirst().get("a").tags().clear();
+      map.put("b", stored);
+      until("the second state arrives", () -> states.getLast().size() == 2);
+    }
+    assertThat(states.getLast().get("a")).isEqualTo(stored);
+  }
+
+  @Test
+  default void unlockOfALostLockHasTheFailedWriteAsItsCause() {
+    String name = newName();
+    DistributedLock lock = first().etcdLock(KeyLayout.escaped(name).replace(":", "%3A"));
+    DistributedCounter counter = first().counter(name);
+    counter.set(Long.MAX_VALUE);
+    Runnable lose =
+        () -> {
+          // The lock has the prefix of this map.
+          second().map(name, String.class).clear();
+          until("the lock is lost", () -> !lock.current().isHeld());
+        };
+    lock.lock();
+    lose.run();
+    Throwable rejected = catchThrowable(() -> counter.add(1));
+    assertThat(rejected).isInstanceOf(RejectedException.class);
+    assertThatThrownBy(lock::unlock)
+        .isInstanceOf(HoldEndedException.class)
+        .cause()
+        .isSameAs(rejected);
+
+    lock.lock();
+    lose.run();
+    assertThatThrownBy(lock::unlock).isInstanceOf(HoldEndedException.class).hasNoCause();
+  }
+}
