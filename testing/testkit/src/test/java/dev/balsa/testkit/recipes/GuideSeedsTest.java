@@ -265,7 +265,7 @@ class GuideSeedsTest {
       try {
         export(lock.current().token());
       } finally {
-        lock.unlock(); // if the lock was lost, this can hide an exception from export
+        lock.unlock(); // throws if the lock was lost
       }
       // end
       resource.confirm(guide, uses);
@@ -744,6 +744,11 @@ class GuideSeedsTest {
             codes.put("ann", "381 204", Duration.ofSeconds(30));
             // end
             validUntil.set(start.plusSeconds(30));
+            // recipes/time-to-live.md
+            DistributedMap<String, String> issued = balsa.map("login-codes", String.class);
+            boolean isAccepted = issued.compareAndSetKeepingTtl("ann", "381 204", "used");
+            // end
+            assertThat(isAccepted && "381 204".equals(codes.get("ann"))).isFalse();
           });
           app.always(
               "the code does not expire early",

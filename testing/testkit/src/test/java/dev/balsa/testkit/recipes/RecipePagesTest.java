@@ -47,7 +47,7 @@ class RecipePagesTest {
             .matcher(source)
             .results()
             .toList();
-    assertThat(examples).hasSize(7);
+    assertThat(examples).hasSize(8);
     for (var example : examples) {
       assertThat(Path.of("../../docs/library/recipes", example.group(1)))
           .content()
@@ -188,6 +188,11 @@ class RecipePagesTest {
     DistributedMap<String, String> codes = balsa.map("login-codes", String.class);
     codes.put("ann", "381 204", Duration.ofSeconds(30));
     // end
+    // time-to-live.md
+    DistributedMap<String, String> issued = balsa.map("login-codes", String.class);
+    boolean isAccepted = issued.compareAndSetKeepingTtl("ann", "381 204", "used");
+    // end
+    assertThat(isAccepted).isTrue();
     cluster.advance(ofSeconds(32));
     assertThat(codes.get("ann")).isNull();
   }
