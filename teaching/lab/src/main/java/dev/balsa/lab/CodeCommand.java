@@ -11,7 +11,6 @@ import dev.balsa.lab.submission.ArchiveFiles;
 import dev.balsa.server.ExitCode;
 import dev.balsa.server.SavedText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -170,8 +170,7 @@ public final class EventMerger {
       return;
     }
     long own = json.path("nanos").asLong();
-    List<String> names = KINDS.get(kind);
-    if (names == null || own <= stream.deliveredUntilNanos) {
+    if (!KINDS.containsKey(kind) || own <= stream.deliveredUntilNanos) {
       return;
     }
     if (stream.latestNanos == Long.MIN_VALUE) {
@@ -204,7 +203,13 @@ public final class EventMerger {
           nanos);
       stream.dropped = 0;
     }
-    ObjectNode fields = fields(json, names);
+    hold(member, kind, json, nanos);
+  }
+
+  /** Keeps a line, whose time is that of this machine, until it is released. */
+  private void hold(long member, String kind, JsonNode json, long nanos) {
+    Stream stream = stream(member);
+    ObjectNode fields = fields(json, KINDS.get(kind));
     if (kind.equals("state")) {
       stream.phase = Phase.REPORTING;
       // A reader that connects after a restart has missed the writes that produced these entries.
