@@ -84,7 +84,7 @@ public final class EventMerger {
   private static final int PAIR_LENGTH_MAX = 900;
 
   private enum Phase {
-    /** The member offers no stream, so nothing is known of the messages that it receives. */
+    /** The stream is missing or too late, so nothing is known of the messages that arrive. */
     ABSENT,
     /** The stream has not reported the member's state yet. */
     OPENED,
@@ -188,6 +188,9 @@ public final class EventMerger {
     }
     // A start long precedes the member's port on a slow machine, and is still news.
     boolean isLate = nanos + LATE_NANOS_MAX < releasedNanos && !kind.equals("started");
+    if (isLate) {
+      stream.phase = Phase.ABSENT;
+    }
     if (isLate || (!RARE.contains(kind) && exceedsRateLimit(stream, nanos))) {
       stream.dropped++;
       return;

@@ -83,6 +83,20 @@ class EventMergerTest {
   }
 
   @Test
+  void memberWhoseEventsAreLateIsPolledUntilTheyCatchUp() {
+    take(2, -9_000, "\"kind\":\"state\",\"term\":1");
+    take(1, -9, "\"kind\":\"commit\",\"index\":5");
+    merger.release(LATER);
+    take(2, -8_000, "\"kind\":\"state\",\"term\":2");
+    take(1, -8, message("send", ""));
+    assertThat(merger.fallBackToPolls(2)).isTrue();
+    assertThat(kinds(merger.release(LATER))).containsExactly("send");
+
+    take(2, 0, "\"kind\":\"state\",\"term\":2");
+    assertThat(merger.fallBackToPolls(2)).isFalse();
+  }
+
+  @Test
   void memberThatReturnsWithoutEventsIsPolledAndLosesNoMessages() {
     take(2, -9, "\"kind\":\"state\",\"term\":1");
     assertThat(merger.fallBackToPolls(2)).isFalse();
