@@ -5,7 +5,7 @@
 import { html, rich, rowOf } from './dom.js';
 import { linkOf, runOf } from './link.js';
 import { membersOf, placeOf } from './model.js';
-import { reachesCore, stepOf } from './run.js';
+import { reachesCore, RUN_MICROS_MAX, stepOf } from './run.js';
 import { everyNode, settled } from './scenario.js';
 import { showEndOf } from './story/script.js';
 import { CHAPTERS, FIRST_WITH_LOGS } from './story/story.js';
@@ -16,9 +16,14 @@ import { work } from './work.js';
 /** @import { Action } from './view.js' */
 
 const RUN_ADDRESS = /^free-play(?:\/([1-9]\d{0,8}))?$/;
+/** A laptop replays this much of a run in about half a second. */
+const QUICK_RUN_MICROS_MAX = 60_000_000;
 
 /** @param {number} number */
 const runAddressOf = number => number === 1 ? 'free-play' : `free-play/${number}`;
+
+/** @param {string} address */
+const savedRunAt = address => Object.values(work.drafts('runs')).find(run => run.link === address || runAddressOf(run.number) === address);
 
 const savedRunNumbers = () => Object.values(work.drafts('runs')).map(run => run.number);
 
@@ -50,23 +55,25 @@ export class FreePlay extends View {
 
   get looks() { return { free: true }; }
 
-  get problem() { return this.playback.run.isOver ? texts.free.over : super.problem; }
+  get problem() { return this.playback.now >= RUN_MICROS_MAX ? texts.free.over : super.problem; }
 
   get mayAct() { return true; }
 
   get shortcuts() { return { ...super.shortcuts, ...buttonShortcuts('lead', 'vote', 'snapshot', 'join') }; }
 
   /** @param {string} address */
-  open(address) {
+  isSlowToOpen(address) { return (savedRunAt(address)?.end ?? Number(new URLSearchParams(address).get('at'))) > QUICK_RUN_MICROS_MAX; }
+
+  /** A link shows its own moment, even if this browser has played it further. @param {string} address @param {boolean} isReturn */
+  open(address, isReturn) {
     const { playback } = this;
     const numbered = RUN_ADDRESS.exec(address);
     const sent = numbered ? undefined : runOf(address);
-    const runs = work.drafts('runs');
-    const saved = sent ? Object.values(runs).find(run => run.link === address) : runs[runAddressOf(Number(numbered?.[1] ?? 1))];
+    const saved = savedRunAt(sent ? address : runAddressOf(Number(numbered?.[1] ?? 1)));
     const run = saved ?? sent;
     if (run) playback.open(run.seed, run.members, run.actions, run.end ?? run.at);
     else this.page.choose(showEndOf(CHAPTERS[FIRST_WITH_LOGS], playback).leader);
-    if (saved) playback.goTo(saved.now);
+    if (saved) playback.goTo(sent && !isReturn ? sent.at : saved.now);
     this.page.choose(saved?.chosen ?? this.page.chosen);
     this.number = saved?.number ?? (sent ? this.#newNumber : Number(numbered?.[1] ?? 1));
     this.before = saved?.before ?? goalCountsOf(playback.state);

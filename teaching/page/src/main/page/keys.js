@@ -30,13 +30,17 @@ export function listenToKeys(shortcutsOfView) {
   byId('help').addEventListener('click', help);
   /* Space presses a button only if the keyboard led to it. The page itself keeps the focus on Next, where Space must not skip a step. */
   let tabbedTo;
-  addEventListener('keyup', ({ key, target }) => { if (key === 'Tab' || ARROWS.includes(key) && target.matches('#sources *, ol *')) tabbedTo = target; });
+  addEventListener('keyup', ({ key, target }) => {
+    if (key === 'Tab' || ARROWS.includes(key) && target.matches('#sources *, ol *')) tabbedTo = target;
+    /* The press may replace the button, and Space must then work on its successor. */
+    else if (key === ' ' && target === tabbedTo) setTimeout(() => { tabbedTo = document.activeElement; });
+  });
   addEventListener('pointerdown', () => { tabbedTo = undefined; });
   addEventListener('keydown', event => {
     const { target } = event;
     const key = event.key.length === 1 ? event.key.toLowerCase() : event.key;
     if (event.ctrlKey || event.metaKey || event.altKey || document.querySelector('dialog:modal') || isTyping(target)) return;
-    if (key === ' ' ? target === tabbedTo && target.matches('button:not(.go)')
+    if (key === ' ' ? target === tabbedTo && target.matches('button')
       : ARROWS.includes(key) ? target.matches('input[type=range]') : !byId('letters').checked) return;
     const [, , handler] = available().find(([, keys]) => keys.includes(key)) ?? [];
     if (handler && key === ' ') event.preventDefault();

@@ -38,7 +38,7 @@ let drawnView;
 let transition;
 
 const playback = new Playback(core, draw);
-const router = new Router(show);
+const router = new Router(show, () => drawNotice(texts.replaying));
 const page = { playback, router, chosen: 1, choose, inspectNode, inspectNextMessage, playFreely };
 const sources = new Sources(router);
 const story = new Storyteller(page);
@@ -122,7 +122,7 @@ function draw(all) {
     drawSentence(run.core?.isModel ? { text: texts.onlyAModel } : narration.at(now), playing);
     view.check(state);
     inspector.draw(state, run, view.mayActOnMessages);
-  }
+  } else if (run.isLive && playback.outages.current) view.check(state); // an outage lengthens even if no member reports anything
   if (playback.follows) drawPace();
   stage.drawMoving(state, view.flightMicros);
   stage.drawClients(state, view.clients);
@@ -152,10 +152,13 @@ function drawFrame(view) {
   drawPace();
   /* The past of real members cannot be changed. */
   byId('node').querySelectorAll('form, .button-row').forEach(part => { part.inert = view.source === 'live' && !playback.follows; });
-  const message = router.message || view.problem;
+  drawNotice(router.message || view.problem);
+  drawLayout(view);
+}
+
+function drawNotice(message) {
   if (byId('notice').textContent !== message) byId('notice').textContent = message;
   byId('notice').hidden = !message;
-  drawLayout(view);
 }
 
 /** The logs and files slide in when the story introduces them. */
@@ -211,10 +214,10 @@ function drawPace() {
   byId('present').hidden = !run?.isLive || follows;
 }
 
-listenToKeys(() => router.view.shortcuts);
+listenToKeys(() => router.view?.shortcuts);
 listenToTheme(() => { playback.lanes.invalidateColors(); draw(true); });
 addEventListener('resize', () => draw(true));
-addEventListener('storage', () => show(router.view));
+addEventListener('storage', () => router.view && show(router.view));
 
 /* `balsa lab code` writes a recording into a copy of the page, which then opens on it unless its URL has a fragment. */
 const embedded = byId('replay').textContent.trim();

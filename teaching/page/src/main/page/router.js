@@ -9,6 +9,9 @@ export const HOME_ADDRESSES = {
   simulated: '', live: 'live', recorded: 'recorded', story: 'one-server', quiz: 'quiz', free: 'free-play', breakRaft: 'break-raft',
 };
 
+/** The state of a history entry that the page has shown or made. An entry without it comes from a link. */
+const VISITED = 'visited';
+
 export class Router {
   /** The view that is shown. There is none while one opens, so that nothing draws it half built. @type {View | undefined} */
   view;
@@ -18,20 +21,35 @@ export class Router {
   message = '';
   /** An address belongs to the first view that accepts it, and the last one accepts all. @type {View[]} */
   views = [];
+  #wanted = '';
 
-  /** @param {(view: View) => void} shows called when the place has changed */
-  constructor(shows) {
+  /**
+   * @param {(view: View) => void} shows called when the place has changed
+   * @param {() => void} announcesWait called before the page is busy for seconds
+   */
+  constructor(shows, announcesWait) {
     this.shows = shows;
+    this.announcesWait = announcesWait;
     addEventListener('hashchange', () => this.open(location.hash.slice(1)));
     addEventListener('pagehide', () => this.view?.leave());
   }
 
   /** Shows an address in the current entry of the history. @param {string} address */
   open(address) {
-    this.#leave();
+    this.#wanted = address;
     const view = /** @type {View} */ (this.views.find(each => each.accepts(address)));
+    if (view.isSlowToOpen(address)) {
+      this.announcesWait();
+      /* The timer fires after the announcement has been painted. */
+      requestAnimationFrame(() => setTimeout(() => { if (this.#wanted === address) this.#enter(view, address); }));
+    } else this.#enter(view, address);
+  }
+
+  /** @param {View} view @param {string} address */
+  #enter(view, address) {
+    this.#leave();
     try {
-      view.open(address);
+      view.open(address, history.state === VISITED);
     } catch (error) {
       if (!(error instanceof LinkError)) throw error;
       this.open(view.fallback);
@@ -54,7 +72,7 @@ export class Router {
 
   /** Shows an address in a new entry of the history, unless it is the current one. @param {string} address */
   go(address) {
-    if (address !== this.address) history.pushState(null, '', `#${address}`);
+    if (address !== this.address) history.pushState(VISITED, '', `#${address}`);
     this.open(address);
   }
 
@@ -67,7 +85,8 @@ export class Router {
   changed() {
     const { view } = this;
     if (!view) return;
-    if (view.address !== this.address) history.replaceState(null, '', `#${view.address}`);
+    if (view.address !== this.address) history.replaceState(VISITED, '', `#${view.address}`);
+    else if (history.state !== VISITED) history.replaceState(VISITED, '');
     this.address = view.address;
     this.report('');
   }

@@ -27,6 +27,7 @@ export const texts = {
   copied: 'Copied',
   inTheAddress: 'See the address bar',
   unsaved: 'This browser does not let the page store anything. Your work lasts until you reload or close this tab, so save your files first.',
+  replaying: 'Replaying a long run. This takes a few seconds.',
   play: 'Play',
   pause: 'Pause',
   slower: times => times === 1 ? 'real time' : `${times} times slower`,

@@ -49,8 +49,15 @@ export class View {
   /** @param {string} address */
   accepts(address) { return address === this.address; }
 
-  /** Sets up the state and the run of an address, or throws a LinkError. @param {string} _address */
-  open(_address) {}
+  /** @param {string} _address */
+  isSlowToOpen(_address) { return false; }
+
+  /**
+   * Sets up the state and the run of an address, or throws a LinkError.
+   * @param {string} _address
+   * @param {boolean} _isReturn false if the student has followed a link, true after a reload, Back or a visit to another view
+   */
+  open(_address, _isReturn) {}
 
   /** Saves what the address does not say. Called before another address opens, and before the page closes. */
   leave() {}

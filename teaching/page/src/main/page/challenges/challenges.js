@@ -290,9 +290,9 @@ export class Challenges extends View {
 
   #drawHints() {
     const { hints } = challengeTexts.challenges[this.challenge];
-    const shown = work.drafts('hints')[this.challenge] ?? 0;
+    const shown = work.tab.items('hints')[this.challenge] ?? 0;
     const isLast = shown === hints.length;
-    const reveal = () => isLast ? this.#beginReplay(true) : work.saveDraft('hints', this.challenge, shown + 1);
+    const reveal = () => isLast ? this.#beginReplay(true) : work.tab.setItem('hints', this.challenge, shown + 1);
     return [
       html('div', { 'aria-live': 'polite' }, ...hints.slice(0, shown).map(hint => html('p', { class: 'hint' }, ...rich(hint)))),
       html('div', { class: 'ways' }, this.#button('hint', 'other', isLast ? challengeTexts.watchSolution : challengeTexts.hint(shown + 1), reveal)),

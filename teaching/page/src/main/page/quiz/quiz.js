@@ -83,6 +83,11 @@ export class Quiz extends View {
     this.#changed('.go');
   }
 
+  #startOver() {
+    newAttempt();
+    this.#goTo(0);
+  }
+
   #changed(focused) {
     this.page.router.changed();
     this.focus(focused);
@@ -114,7 +119,8 @@ export class Quiz extends View {
     this.asked = currentAttempt();
     const place = Math.min(this.place, firstOpenOf(this.asked));
     if (place < this.place || this.demonstrated && this.demonstrated !== this.asked[place].id) this.#show(place);
-    this.drawPanel(this.drawParts(), this.#drawPlaces(), ...place === ASKED ? this.#drawResult() : this.#drawQuestion(this.asked[place]), ...this.#drawBest());
+    this.drawPanel(this.drawParts(), this.#drawPlaces(), ...place === ASKED ? this.#drawResult() : this.#drawQuestion(this.asked[place]),
+      ...this.#drawBest(), ...this.#drawStartOver());
   }
 
   #drawPlaces() {
@@ -155,16 +161,18 @@ export class Quiz extends View {
 
   #drawResult() {
     const score = scoreOf(resultOf(this.asked));
-    const again = () => {
-      newAttempt();
-      this.#goTo(0);
-    };
     return [
       html('h2', { class: 'question score', tabindex: -1 }, quizTexts.score(score, ASKED)),
       html('p', {}, score === ASKED ? quizTexts.allCorrect : quizTexts.review),
       html('p', {}, quizTexts.submit),
-      html('div', { class: 'ways' }, html('button', { class: 'go', onclick: onSingleClick(again) }, quizTexts.again)),
+      html('div', { class: 'ways' }, html('button', { class: 'go', onclick: onSingleClick(() => this.#startOver()) }, quizTexts.again)),
     ];
+  }
+
+  /** Someone else may have begun the attempt. After the last answer, the score offers a new one. */
+  #drawStartOver() {
+    const button = html('button', { class: 'other', id: 'new-attempt', onclick: onSingleClick(() => this.#startOver()) }, quizTexts.startOver);
+    return [0, ASKED].includes(firstOpenOf(this.asked)) ? [] : [html('div', { class: 'ways best' }, button)];
   }
 
   #drawBest() {

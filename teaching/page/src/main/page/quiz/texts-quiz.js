@@ -12,5 +12,6 @@ export const quizTexts = {
   review: 'Select a question in the bar to review its explanation and demonstration.',
   submit: 'To submit your best attempt, save quiz.json in your lab directory.',
   saveBest: (correct, asked) => `Save quiz.json (best attempt: ${correct} of ${asked})`,
+  startOver: 'Start over with new questions',
   again: 'Try again',
 };

@@ -119,9 +119,15 @@ final class FreePlayTest {
         "(balsa.playback.run.advanceTo(601e6), balsa.playback.showEnd(), balsa.playback.step(1))");
     assertThat(chromium.value("document.getElementById('notice').textContent")).contains("limit");
     chromium.value("document.getElementById('share').click()");
-    chromium.open(chromium.value("location.href"));
+    String notice = "document.getElementById('notice').textContent";
+    String link = chromium.value("balsa.router.address");
+    chromium.value("balsa.router.go('quiz'), sessionStorage.clear(), localStorage.clear()");
+    assertThat(chromium.value("(balsa.router.go('%s'), %s)".formatted(link, notice)))
+        .contains("Replaying a long run");
+    untilTrue("document.querySelector('.proof')");
     assertThat(chromium.value("document.querySelector('.proof').textContent"))
         .contains("the same run");
+    assertThat(chromium.value("(balsa.playback.goTo(0), %s)".formatted(notice))).isEmpty();
   }
 
   private static void press(String keys) throws InterruptedException {

@@ -140,6 +140,8 @@ final class LiveTest {
         """);
     untilShown("Writes have been unavailable");
     assertThat(chromium.value("balsa.playback.follows")).isEqualTo("true");
+    lines.add("{\"kind\":\"now\",\"nanos\":12100000000,\"lag\":300000000}\n");
+    untilShown("9.0 s in total");
   }
 
   @Test

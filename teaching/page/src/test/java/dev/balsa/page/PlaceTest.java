@@ -70,6 +70,46 @@ final class PlaceTest {
   }
 
   @Test
+  void spaceKeepsPressingNextAfterTabLedToIt() throws InterruptedException {
+    visit("one-server/2");
+    chromium.value("document.querySelector('.previous').focus()");
+    chromium.press("Tab");
+    for (String address : List.of("#one-server/3", "#one-server/4")) {
+      chromium.press(" ");
+      assertThat(chromium.value("new Promise(done => setTimeout(() => done(location.hash)))"))
+          .isEqualTo(address);
+    }
+  }
+
+  @Test
+  void linkShowsItsOwnMomentAgainButAReloadKeepsTheCursor() throws Exception {
+    visit("free-play");
+    click("#share");
+    String link = chromium.value("location.hash");
+    String moment = text("#clock");
+    chromium.press("ArrowLeft");
+    String earlier = text("#clock");
+    reload();
+    assertThat(text("#clock")).isEqualTo(earlier).isNotEqualTo(moment);
+    visit("quiz");
+    chromium.value(
+        "new Promise(done => { addEventListener('hashchange', done); location.hash = '%s'; })"
+            .formatted(link));
+    assertThat(text("#clock")).isEqualTo(moment);
+  }
+
+  @Test
+  void nextPersonCanStartWithoutTheAnswersAndHintsOfTheLast() throws InterruptedException {
+    visit("quiz");
+    click(".answers button");
+    click("#new-attempt");
+    assertThat(chromium.value("student.answers()")).isEmpty();
+    visit("break-raft/one-vote");
+    click("#hint");
+    assertThat(chromium.value("student.storage()")).doesNotContain("hints");
+  }
+
+  @Test
   void keysDialogListsTheKeysOfTheView() throws InterruptedException {
     for (String addressAndKeys :
         List.of(

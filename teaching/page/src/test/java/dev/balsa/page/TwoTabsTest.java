@@ -33,7 +33,7 @@ final class TwoTabsTest {
           ".parts button",
           "#sources button",
           "#sources button:first-child, #share",
-          "#story button, #story a:not([download], [target])",
+          "#story button:not(#new-attempt), #story a:not([download], [target])",
           ".answers button, #story .go:not(label)",
           ".answers button, #story .go:not(label)",
           "#node button, #moves button, footer button",
