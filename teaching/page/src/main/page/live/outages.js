@@ -6,7 +6,7 @@ const SILENT_MICROS = 200_000;
 /** After the page has first heard from a member, an existing leader is reported within this time. */
 const LEADER_REPORT_MICROS = 3_000_000;
 
-/** An outage has `from`, `to` and `why`. With `isBound`, polls have missed its true start or end, and it may have been shorter. */
+/** An outage has `from`, `to` and `why`. With `isBound`, the page has missed its true start or end, and it may have been shorter. */
 export class Outages {
   constructor() {
     Object.assign(this, { ended: [], current: undefined, sawStart: false, term: 0 });
@@ -51,7 +51,7 @@ export class Outages {
     else if (!this.heard.has(this.leader?.node)) this.#lose(this.leader?.node, polled ? this.leader?.seen : micros, 'silent');
   }
 
-  #gain(node, { micros, term, polled }) {
+  #gain(node, { kind, micros, term, polled }) {
     /* A deposed leader may not know it yet. */
     if (term < this.term) return;
     /* A machine failure is detected late, possibly after a new leader has been elected. */
@@ -60,7 +60,8 @@ export class Outages {
       if (former.isPolled) this.#lose(former.node, former.seen, 'replaced');
       else if (this.sending.has(former.node)) this.#lose(former.node, former.seen, 'silent');
     }
-    if (this.#isCertain(micros)) this.ended.push({ ...this.current, to: micros, isBound: this.current.isBound || polled });
+    /* A state reports a leader whose election was not seen, perhaps because only this page was cut off. */
+    if (this.#isCertain(micros)) this.ended.push({ ...this.current, to: micros, isBound: this.current.isBound || kind === 'state' });
     Object.assign(this, { leader: { node, seen: micros, isPolled: polled }, term, current: undefined });
   }
 
@@ -80,8 +81,9 @@ export class Outages {
     return this.ended.findLast(outage => outage.from <= micros && micros < outage.to);
   }
 
-  /** Returns all outages. An ongoing outage is counted up to `end`. */
+  /** Returns all outages. An ongoing outage is counted up to `end`, although a silent leader may still be leading. */
   allUntil(end) {
-    return this.#isCertain(end) ? [...this.ended, { ...this.current, to: end }] : this.ended;
+    const { current, ended } = this;
+    return this.#isCertain(end) ? [...ended, { ...current, to: end, isBound: current.isBound || current.why[0] === 'silent' }] : ended;
   }
 }

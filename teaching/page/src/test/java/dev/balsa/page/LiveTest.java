@@ -145,6 +145,24 @@ final class LiveTest {
   }
 
   @Test
+  void timeWithoutContactIsOnlyAnUpperBoundOfAnOutage() throws InterruptedException {
+    lines.add(
+        """
+        {"kind":"stopped","node":1,"nanos":3000000000,"why":"silent"}
+        {"kind":"now","nanos":5000000000,"lag":300000000}
+        """);
+    untilShown(" s in total");
+    assertThat(chromium.value("document.querySelector('.outages b').textContent"))
+        .startsWith("up to");
+    lines.add(
+        state(1, "leader", 1).replace("1000000,", "9000000000,")
+            + "{\"kind\":\"now\",\"nanos\":10000000000,\"lag\":300000000}\n");
+    untilShown("All nodes are up");
+    assertThat(chromium.value("document.querySelector('.outages b').textContent"))
+        .isEqualTo("up to 9.0 s");
+  }
+
+  @Test
   void reportsLeaderWithoutMajority() throws InterruptedException {
     lines.add("{\"kind\":\"now\",\"nanos\":3000000000,\"lag\":300000000}\n");
     untilShown("All nodes are up");
