@@ -1,5 +1,7 @@
 package dev.balsa.cli.server;
 
+import dev.balsa.log.directory.DirectoryLayout;
+import dev.balsa.log.disk.StrictFiles;
 import dev.balsa.server.SavedText;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -44,46 +46,68 @@ final class ConfigFile {
    * Returns the values by flag name, in command-line syntax.
    *
    * @param syntaxes returns the syntax of a flag, or null if the name is unknown
-   * @throws IllegalArgumentException if the file is malformed, or a TLS section has an unknown key
+   * @throws IllegalArgumentException if the file is malformed, a TLS section has an unknown key, or
+   *     a merge key leads away from the member's data
    */
   static Map<String, String> read(Path file, Function<String, @Nullable Syntax> syntaxes)
       throws IOException {
-    Object document;
+    String yaml = SavedText.read(file, FILE_BYTES_MAX);
+    Map<String, Object> entries = load(file, yaml, new MergingSchema());
+    requireDataMoved(directory(load(file, yaml, new FailsafeSchema())), directory(entries));
+    Map<String, String> values = new TreeMap<>();
+    entries.forEach((key, value) -> {
+      Function<String, String> section =
+          switch (key) {
+            case "client-transport-security", PEER_SECTION -> inner -> securityFlag(key, inner);
+            case "discovery-config" -> inner -> "discovery-" + inner;
+            case "socket-options" -> inner -> "socket-" + inner;
+            default -> null;
+          };
+      if (section == null) {
+        values.put(key, text(value));
+      } else {
+        entries(value, "section " + key)
+            .forEach((inner, setting) -> values.put(section.apply(inner), text(setting)));
+      }
+    });
+    values.replaceAll((name, value) -> argument(value, syntaxes.apply(name)));
+    return values;
+  }
+
+  private static Map<String, Object> load(Path file, String yaml, FailsafeSchema schema) {
+    // All scalars stay strings, because etcd reads YAML 1.1, in which 010 is 8 and "on" is true.
+    LoadSettings settings =
+        LoadSettings.builder()
+            .setLabel(file.toString())
+            .setSchema(schema)
+            .setTagConstructors(Map.of(Tag.NULL, node -> ""))
+            .setAllowDuplicateKeys(true)
+            .build();
     try {
-      // All scalars stay strings, because etcd reads YAML 1.1, in which 010 is 8 and "on" is true.
-      LoadSettings settings =
-          LoadSettings.builder()
-              .setLabel(file.toString())
-              .setSchema(new MergingSchema())
-              .setTagConstructors(Map.of(Tag.NULL, node -> ""))
-              .setAllowDuplicateKeys(true)
-              .build();
-      Iterator<Object> documents =
-          new Load(settings).loadAllFromString(SavedText.read(file, FILE_BYTES_MAX)).iterator();
-      document = documents.hasNext() ? documents.next() : null;
+      Iterator<Object> documents = new Load(settings).loadAllFromString(yaml).iterator();
+      return entries(documents.hasNext() ? documents.next() : null, "file " + file);
     } catch (YamlEngineException malformed) {
       throw new IllegalArgumentException(
           "cannot parse " + file + " as YAML or JSON: " + malformed.getMessage(), malformed);
     }
-    Map<String, String> values = new TreeMap<>();
-    entries(document, "file " + file)
-        .forEach((key, value) -> {
-          Function<String, String> section =
-              switch (key) {
-                case "client-transport-security", PEER_SECTION -> inner -> securityFlag(key, inner);
-                case "discovery-config" -> inner -> "discovery-" + inner;
-                case "socket-options" -> inner -> "socket-" + inner;
-                default -> null;
-              };
-          if (section == null) {
-            values.put(key, text(value));
-          } else {
-            entries(value, "section " + key)
-                .forEach((inner, setting) -> values.put(section.apply(inner), text(setting)));
-          }
-        });
-    values.replaceAll((name, value) -> argument(value, syntaxes.apply(name)));
-    return values;
+  }
+
+  private static Path directory(Map<String, Object> entries) {
+    String named = text(entries.getOrDefault(Flag.NAME.key(), Flag.NAME.defaultValue)) + ".etcd";
+    return Path.of(text(entries.getOrDefault(Flag.DATA_DIR.key(), named))).toAbsolutePath();
+  }
+
+  /** A member that ran with a build that ignored merge keys would otherwise start empty. */
+  private static void requireDataMoved(Path unmerged, Path merged) throws IOException {
+    Path from = unmerged.resolve(DirectoryLayout.MEMBER);
+    Path to = merged.resolve(DirectoryLayout.MEMBER);
+    if (StrictFiles.exists(from) && !StrictFiles.exists(to)) {
+      throw new IllegalArgumentException(
+          ("a merge key (<<) selects the data directory %s, which has no data, but %s has."
+                  + " Earlier builds ignored merge keys. Move %s to %s or, if it is another"
+                  + " member's, start from another working directory")
+              .formatted(merged, unmerged, from, to));
+    }
   }
 
   /** Returns the entries that have a non-empty value. As in etcd, the case of keys is ignored. */

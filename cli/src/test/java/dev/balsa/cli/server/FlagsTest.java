@@ -114,6 +114,23 @@ class FlagsTest {
   }
 
   @Test
+  void mergeKeyDoesNotLeadAwayFromTheData() throws IOException {
+    Path former = directory.resolve("a.etcd");
+    Path merged = directory.resolve("orders");
+    String text = "name: " + directory.resolve("a") + "\n<<: {data-dir: " + merged + "}";
+    Files.createDirectories(merged);
+    assertThat(file(text).dataDirectory()).isEqualTo(merged);
+
+    Files.createDirectories(former.resolve("member"));
+    assertThatThrownBy(() -> file(text))
+        .hasMessageContainingAll(former + " has", merged + ", which");
+    assertThat(file(text.replaceAll("<<: \\{|}", "")).dataDirectory()).isEqualTo(merged);
+
+    Files.createDirectories(merged.resolve("member"));
+    assertThat(file(text).dataDirectory()).isEqualTo(merged);
+  }
+
+  @Test
   void rejectsInvalidConfigFile() {
     assertThatThrownBy(() -> file("a: b\n c: [")).hasMessageContaining("line 2");
     assertThatThrownBy(() -> file("peer-transport-security: {trusted-ca: x}"))
