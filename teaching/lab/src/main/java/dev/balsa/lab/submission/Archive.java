@@ -27,7 +27,7 @@ public final class Archive {
       throws IOException {
     Path archive = directory.resolve(name + ".zip");
     Path unfinished = directory.resolve(archive.getFileName() + ".unfinished");
-    FoundFiles material = new FoundFiles(StoredFile.in(directory), "", Long.MAX_VALUE);
+    SubmissionFiles material = new SubmissionFiles(StoredFile.in(directory), "", Long.MAX_VALUE);
     try (ZipOutputStream zip =
         new ZipOutputStream(Files.newOutputStream(unfinished), StandardCharsets.UTF_8)) {
       for (String file : material.files()) {

@@ -63,7 +63,7 @@ public record Inspection(
 
   /** Checks the nodes of a working directory against the given values, without a student. */
   public static Inspection ofNodes(Path directory, Assignment assignment) throws IOException {
-    Run run = run(new FoundFiles(StoredFile.in(directory), "", Long.MAX_VALUE), assignment);
+    Run run = run(new SubmissionFiles(StoredFile.in(directory), "", Long.MAX_VALUE), assignment);
     return new Inspection(Student.NONE, run, null, null, null, Map.of(), List.of(), List.of());
   }
 
@@ -92,13 +92,7 @@ public record Inspection(
    * @param directory "" or a path that ends with a slash
    */
   public static Inspection of(List<StoredFile> files, String directory, Course course) {
-    return of(new FoundFiles(files, directory, ArchiveFiles.CONTENT_BYTES_MAX), course);
-  }
-
-  /** Returns the result for an unreadable submission. */
-  public static Inspection rejected(InconsistencyException reason) {
-    return new Inspection(
-        Student.NONE, new Run.Rejected(reason), null, null, null, Map.of(), List.of(), List.of());
+    return of(new SubmissionFiles(files, directory, ArchiveFiles.CONTENT_BYTES_MAX), course);
   }
 
   static Inspection of(SubmissionFiles material, Course course) {
@@ -107,7 +101,8 @@ public record Inspection(
     try {
       student = student(material, notes);
     } catch (InconsistencyException inconsistency) {
-      return rejected(inconsistency);
+      Run run = new Run.Rejected(inconsistency);
+      return new Inspection(Student.NONE, run, null, null, null, Map.of(), List.of(), List.of());
     }
     Quiz quiz = quiz(material, notes);
     Bytes links = optional(material, ArchiveFiles.CHALLENGES, notes);

@@ -135,7 +135,7 @@ class InspectionTest {
   void readingAnArchiveStopsAtTheLimit() throws Exception {
     try (ZipFile zip = ArchiveFiles.open(Archive.write(directory, "a", Map.of()))) {
       Inspection inspection =
-          Inspection.of(new FoundFiles(StoredFile.in(zip, ""), "", 2_000), Course.DEFAULT);
+          Inspection.of(new SubmissionFiles(StoredFile.in(zip, ""), "", 2_000), Course.DEFAULT);
       assertThat(inspection.student()).isEqualTo(LabFixtures.ASHA);
       assertThat(inspection.fault()).contains("the archive expands to more than");
     }

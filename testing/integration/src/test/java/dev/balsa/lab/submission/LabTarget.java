@@ -8,7 +8,6 @@ import dev.balsa.fuzz.FuzzTarget;
 import dev.balsa.lab.evidence.EvidencePage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -36,7 +34,7 @@ final class LabTarget implements FuzzTarget {
   LabTarget() throws IOException {
     Path directory = Files.createTempDirectory("balsa-fuzz");
     LabFixtures.directory(directory, LabFixtures.ASHA, 0);
-    for (String file : new FoundFiles(StoredFile.in(directory), "", Long.MAX_VALUE).files()) {
+    for (String file : new SubmissionFiles(StoredFile.in(directory), "", Long.MAX_VALUE).files()) {
       valid.put(file, Files.readString(directory.resolve(file), ISO_8859_1));
     }
     FileTrees.delete(directory);
@@ -74,7 +72,7 @@ final class LabTarget implements FuzzTarget {
     Map<String, String> files = new HashMap<>(valid);
     files.computeIfPresent(
         names.get((input[0] & 0xff) % names.size()), (_, text) -> changed(text, input));
-    Inspection inspection = Inspection.of(new InMemory(files), Course.DEFAULT);
+    Inspection inspection = Inspection.of(stored(files), "", Course.DEFAULT);
     var _ = EvidencePage.html(inspection, "", inspection.machine());
     return inspection.passed();
   }
@@ -88,16 +86,11 @@ final class LabTarget implements FuzzTarget {
     return String.join("", lines);
   }
 
-  private record InMemory(Map<String, String> contents) implements SubmissionFiles {
-    @Override
-    public Set<String> files() {
-      return contents.keySet();
-    }
-
-    @Override
-    public InputStream open(String file) {
-      return new ByteArrayInputStream(
-          Objects.requireNonNull(contents.get(file)).getBytes(ISO_8859_1));
-    }
+  private static List<StoredFile> stored(Map<String, String> contents) {
+    List<StoredFile> files = new ArrayList<>();
+    contents.forEach((name, text) ->
+        files.add(
+            new StoredFile(name, 0, () -> new ByteArrayInputStream(text.getBytes(ISO_8859_1)))));
+    return files;
   }
 }
