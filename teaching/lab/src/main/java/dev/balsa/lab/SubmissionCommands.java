@@ -470,6 +470,17 @@ final class SubmissionCommands {
       err().println("Class page: " + shown(reports.resolve(ReportDirectory.CLASS_PAGE)));
       if (classList != null) {
         err().println("Gradebook: " + shown(reports.resolve(ReportDirectory.GRADEBOOK)));
+        rows.stream()
+            .filter(row -> "".equals(row.points()))
+            .map(row -> row.result().student())
+            .forEach(each ->
+                err()
+                    .println(
+                        "  Enter the points of "
+                            + each.srn()
+                            + " "
+                            + each.name()
+                            + "; see the class page."));
       }
       return ExitCode.DONE;
     }

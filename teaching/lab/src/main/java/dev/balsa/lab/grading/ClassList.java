@@ -2,9 +2,11 @@ package dev.balsa.lab.grading;
 
 import dev.balsa.lab.submission.Printable;
 import dev.balsa.lab.submission.Student;
+import java.lang.Character.UnicodeScript;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,7 +33,7 @@ final class ClassList {
   private static final Pattern ROUNDED = Pattern.compile("\\d(?:[.,]\\d+)?[Ee]\\+\\d+");
 
   private final CsvTable table;
-  private final Map<String, Integer> byName = new HashMap<>();
+  private final Map<String, Set<Integer>> byName = new HashMap<>();
   private final Map<String, Integer> byNumber = new HashMap<>();
   private final int numberColumn;
   private final int headingRow;
@@ -48,7 +50,8 @@ final class ClassList {
     List<Integer> named =
         submitted.stream()
             .map(each -> named(each.name()))
-            .filter(row -> row != NONE)
+            .filter(rows -> rows.size() == 1)
+            .flatMap(Set::stream)
             .distinct()
             .toList();
     Set<String> numbers =
@@ -158,7 +161,7 @@ final class ClassList {
         words.addAll(cell);
         // Canvas names an account "doejane" for "Doe, Jane".
         for (String name : List.of(String.join("", words), sorted(words))) {
-          byName.merge(name, row, (a, b) -> a.equals(b) ? a : NONE);
+          byName.computeIfAbsent(name, _ -> new HashSet<>()).add(row);
         }
       }
     }
@@ -223,16 +226,26 @@ final class ClassList {
     return byNumber.getOrDefault(key(number), NONE);
   }
 
-  /** Returns the only row with exactly this name or user name in any order, or {@link #NONE}. */
-  int named(String name) {
+  /** Returns the rows with exactly this name or user name, in any order. */
+  Set<Integer> named(String name) {
     List<String> words = Names.words(name);
-    return words.isEmpty() ? NONE : byName.getOrDefault(sorted(words), NONE);
+    return words.isEmpty() ? Set.of() : byName.getOrDefault(sorted(words), Set.of());
   }
 
   /** Returns whether a row has every word of a name. */
   boolean mentions(int row, String name) {
-    return row != NONE
-        && Names.words(String.join(" ", table.rows().get(row))).containsAll(Names.words(name));
+    return Names.words(String.join(" ", table.rows().get(row))).containsAll(Names.words(name));
+  }
+
+  /** Returns whether a row's name has a part of this one, or the two cannot be compared. */
+  boolean mayBeCalled(int row, String name) {
+    String listed = String.join(" ", Names.words(student(row).name()));
+    List<String> words = Names.words(name).stream().filter(word -> word.length() > 1).toList();
+    return listed.isEmpty()
+        || words.isEmpty()
+        || Student.isPlaceholder(name)
+        || UnicodeScript.of(listed.codePointAt(0)) != UnicodeScript.of(name.codePointAt(0))
+        || words.stream().anyMatch(listed::contains);
   }
 
   /** Returns a row's student, without a number or name that no submission could have. */

@@ -5,15 +5,16 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * A table as a spreadsheet or a course platform exports it.
@@ -40,23 +41,19 @@ public record CsvTable(Path file, char separator, List<List<String>> rows) {
     }
     // Excel's hint is no row, and makes Excel ignore the byte order mark of the output.
     String text = SavedText.read(file, FILE_BYTES_MAX).replaceFirst("^\"?sep=.\"?\\R", "");
-    Map<Character, Long> fits = new HashMap<>();
-    for (char each : ",;\t".toCharArray()) {
-      fits.put(each, fit(parse(text, format(each).setTrailingData(true).setLenientEof(true))));
-    }
     List<Character> best =
         Stream.of(',', ';', '\t')
-            .sorted(
-                Comparator.comparing((Character each) -> fits.getOrDefault(each, 0L)).reversed())
+            .sorted(Comparator.comparingLong(each -> -fit(text, each)))
             .toList();
-    long fit = fits.getOrDefault(best.getFirst(), 0L);
-    if (fit > 0 && fit == fits.getOrDefault(best.get(1), 0L)) {
+    long fit = fit(text, best.getFirst());
+    if (fit > 0 && fit == fit(text, best.get(1))) {
       throw new IllegalArgumentException(
           "%s can be split at '%s' as well as at '%s'. Put quotes around its cells."
               .formatted(file, best.getFirst(), best.get(1)));
     }
     try {
-      return new CsvTable(file, best.getFirst(), parse(text, format(best.getFirst())));
+      return new CsvTable(
+          file, best.getFirst(), parse(text, best.getFirst(), /* isLenient= */ false));
     } catch (UncheckedIOException malformed) {
       throw new IllegalArgumentException(
           file
@@ -66,27 +63,20 @@ public record CsvTable(Path file, char separator, List<List<String>> rows) {
     }
   }
 
-  private static CSVFormat.Builder format(char separator) {
-    return CSVFormat.EXCEL
-        .builder()
-        .setDelimiter(separator)
-        .setTrailingData(false)
-        .setLenientEof(false);
-  }
-
-  private static List<List<String>> parse(String text, CSVFormat.Builder format)
-      throws IOException {
-    try (CSVParser parser = CSVParser.parse(text, format.get())) {
-      return parser.stream().map(CSVRecord::toList).toList();
-    }
+  private static List<List<String>> parse(String text, char separator, boolean isLenient) {
+    CSVFormat.Builder format = CSVFormat.EXCEL.builder().setDelimiter(separator);
+    format.setTrailingData(isLenient).setLenientEof(isLenient);
+    return Uncheck.get(() -> CSVParser.parse(text, format.get())).stream()
+        .map(CSVRecord::toList)
+        .toList();
   }
 
   /** Ranks by how many rows have the most common width above 1, and then by that width. */
-  private static long fit(List<List<String>> rows) {
-    Map<Integer, Long> counts = new HashMap<>();
-    rows.stream()
-        .filter(row -> row.size() > 1)
-        .forEach(row -> counts.merge(row.size(), 1L, Long::sum));
+  private static long fit(String text, char separator) {
+    Map<Integer, Long> counts =
+        parse(text, separator, /* isLenient= */ true).stream()
+            .filter(row -> row.size() > 1)
+            .collect(Collectors.groupingBy(List::size, Collectors.counting()));
     return counts.entrySet().stream()
         .mapToLong(count -> count.getValue() << Integer.SIZE | count.getKey())
         .max()
@@ -108,7 +98,7 @@ public record CsvTable(Path file, char separator, List<List<String>> rows) {
 
   /** Returns the text for Excel, which needs a byte order mark and splits no CSV file at tabs. */
   String text() throws IOException {
-    CSVFormat format = format(separator == ';' ? ';' : ',').get();
+    CSVFormat format = CSVFormat.EXCEL.builder().setDelimiter(separator == ';' ? ';' : ',').get();
     StringBuilder out = new StringBuilder("\uFEFF");
     for (List<String> row : rows) {
       format.printRecord(out, row.stream().map(CsvTable::withoutFormulas).toArray());

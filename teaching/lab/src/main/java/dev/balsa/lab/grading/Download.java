@@ -15,7 +15,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.apache.commons.io.IOUtils;
@@ -28,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 final class Download implements Closeable {
   /** The maximum number of uploads in one ZIP file. */
   static final int UPLOADS_MAX = 10_000;
-
-  private static final Pattern OTHER_ARCHIVE =
-      Pattern.compile("(?i).*\\.(?:rar|7z|tar|tgz|tar\\.\\w+)");
 
   private final List<Upload> uploads = new ArrayList<>();
   private final List<ZipFile> bulks = new ArrayList<>();
@@ -150,10 +146,7 @@ final class Download implements Closeable {
     Path regular = onDisk.get(file);
     String prefix = file.path() + "/";
     if (!file.isZip()) {
-      Upload.Source source =
-          OTHER_ARCHIVE.matcher(file.path()).matches()
-              ? new Upload.Unusable(UploadCheck.NOT_A_ZIP)
-              : new Upload.Document();
+      Upload.Source source = new Upload.Unusable(UploadCheck.NOT_A_ZIP);
       uploads.add(new Upload(file.path(), file.modifiedMillis(), source));
     } else if (regular == null || namesAccount(file) || !addBulk(regular, prefix)) {
       addArchive(file);

@@ -1,31 +1,25 @@
 package dev.balsa.lab.grading;
 
-import static dev.balsa.lab.grading.ClassList.NONE;
-
 import dev.balsa.lab.submission.Course;
 import dev.balsa.lab.submission.Student;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Matches the students' uploads with a class list, and adds their points to it. */
 final class Gradebook {
   private static final String ABSENT = "nothing was handed in";
-  private static final String CONTESTED = "several uploads match this student; none was chosen";
-  private static final int NAME_WORDS_MAX = 5;
+  private static final String IN_DOUBT = "not graded yet: an upload may be this student's";
 
   private final Course course;
   private final ClassList list;
   private final Map<Integer, Graded> byRow = new TreeMap<>();
-  private final List<Graded> unmatched;
+  private final Map<String, Claim> unmatched = new TreeMap<>();
 
   /**
    * Matches each row with at most one upload.
@@ -38,80 +32,69 @@ final class Gradebook {
     List<Student> submitted =
         newest.stream().filter(Graded::isReadable).map(each -> each.result().student()).toList();
     this.list = new ClassList(table, submitted, course.idLabel());
-    this.unmatched = new ArrayList<>(newest);
-    // Submissions come before other files, and strong evidence before weak: a number may be
-    // mistyped, a name may be another student's too, and an account may upload another's archive.
-    for (boolean isSubmission : List.of(true, false)) {
-      Predicate<Graded> kind = each -> (each.files() != null) == isSubmission;
-      match(kind, each -> byNumber(each) == byAccount(each) ? byNumber(each) : NONE);
-      match(kind, each -> list.mentions(byNumber(each), name(each)) ? byNumber(each) : NONE);
-      match(kind, this::byAccount);
-      match(kind, each -> list.named(name(each)));
-      match(kind, this::byNumber);
-    }
-    match(each -> !each.isReadable(), this::byPath);
+    newest.forEach(each -> unmatched.put(each.upload().path(), Claim.of(each, list)));
+    match((claim, row) ->
+        claim.graded().files() != null && row == claim.byNumber() && claim.proves(row));
+    // Each match takes a row, which may leave only one for another upload.
+    int before;
+    do {
+      before = unmatched.size();
+      match((claim, row) -> claim.graded().files() != null && claim.proves(row));
+    } while (unmatched.size() < before);
+    claimsByRow(claim -> earnsPoints(claim) ? openRows(claim) : List.of())
+        .forEach((row, claims) -> byRow.put(row, without(row, IN_DOUBT, claims)));
+    match((claim, _) -> !earnsPoints(claim)); // only explains a 0
     list.rows()
         .filter(list::isStudent)
-        .forEach(row -> byRow.computeIfAbsent(row, _ -> without(row, ABSENT)));
-    unmatched.replaceAll(
-        each -> each.with(each.result().withNote("not matched with the class list")));
+        .forEach(row -> byRow.computeIfAbsent(row, _ -> without(row, ABSENT, List.of())));
   }
 
-  private static String name(Graded graded) {
-    return graded.result().student().name();
+  private boolean earnsPoints(Claim claim) {
+    return !Points.of(claim.graded().result(), course).equals("0");
   }
 
-  private int byNumber(Graded graded) {
-    return list.numbered(graded.result().student().srn());
+  private List<Integer> openRows(Claim claim) {
+    return claim.rows().stream().filter(row -> !byRow.containsKey(row)).toList();
   }
 
-  private int byAccount(Graded graded) {
-    return list.named(graded.upload().uploader().name());
-  }
-
-  /** Returns the only student whose number or name is in the path, as in "Ravi Nair - lab.pdf". */
-  private int byPath(Graded graded) {
-    List<String> words = Names.words(graded.upload().path());
-    Set<Integer> rows = new HashSet<>();
-    for (int from = 0; from < words.size(); from++) {
-      rows.add(words.get(from).length() > 2 ? list.numbered(words.get(from)) : NONE);
-      for (int to = from + 2; to <= Math.min(words.size(), from + NAME_WORDS_MAX); to++) {
-        rows.add(list.named(String.join(" ", words.subList(from, to))));
-      }
+  private Map<Integer, List<Claim>> claimsByRow(Function<Claim, List<Integer>> rows) {
+    Map<Integer, List<Claim>> claims = new TreeMap<>();
+    for (Claim claim : unmatched.values()) {
+      rows.apply(claim)
+          .forEach(row -> claims.computeIfAbsent(row, _ -> new ArrayList<>()).add(claim));
     }
-    rows.remove(NONE);
-    return rows.size() == 1 ? rows.iterator().next() : NONE;
+    return claims;
   }
 
-  private void match(Predicate<Graded> kind, ToIntFunction<Graded> rule) {
-    Map<Integer, List<Graded>> claims =
-        unmatched.stream().filter(kind).collect(Collectors.groupingBy(rule::applyAsInt));
-    Set<String> matched = new HashSet<>();
-    claims.forEach((row, uploads) -> {
-      if (row <= list.headingRow() || byRow.containsKey(row)) {
-        return;
-      }
-      Graded first = uploads.getFirst();
-      if (uploads.size() > 1 && first.files() != null) {
-        byRow.put(row, without(row, CONTESTED));
-        return;
-      }
-      Result result = first.result();
-      if (!first.isReadable()) {
-        result = result.withStudent(list.student(row));
-      } else if (byNumber(first) != row && !list.number(row).isEmpty()) {
-        result =
-            result.withNote("matched by name; the class list has the number " + list.number(row));
-      }
-      byRow.put(row, first.with(result));
-      matched.add(first.upload().path());
-    });
-    unmatched.removeIf(each -> matched.contains(each.upload().path()));
+  /** Matches the uploads that have one row left, unless they compete for it with points. */
+  private void match(BiPredicate<Claim, Integer> rule) {
+    claimsByRow(
+            claim -> {
+              List<Integer> rows = openRows(claim);
+              return rows.size() == 1 && rule.test(claim, rows.getFirst()) ? rows : List.of();
+            })
+        .forEach((row, claims) -> {
+          if (claims.size() == 1 || claims.stream().noneMatch(this::earnsPoints)) {
+            byRow.put(row, assigned(claims.getFirst(), row));
+            unmatched.remove(claims.getFirst().graded().upload().path());
+          }
+        });
   }
 
-  private Graded without(int row, String reason) {
+  private Graded assigned(Claim claim, int row) {
+    Graded graded = claim.graded();
+    if (!graded.isReadable()) {
+      return graded.with(graded.result().withStudent(list.student(row)));
+    }
+    return claim.byNumber() == row || list.number(row).isEmpty()
+        ? graded
+        : graded.withNote("matched by name; the class list has the number " + list.number(row));
+  }
+
+  private Graded without(int row, String reason, List<Claim> doubtful) {
     Graded none = Graded.failed(new Upload("", 0, new Upload.Unusable(reason)), reason);
-    return none.with(none.result().withStudent(list.student(row)));
+    List<String> uploads = doubtful.stream().map(each -> each.graded().description()).toList();
+    return none.with(none.result().withStudent(list.student(row)).withSkipped(uploads));
   }
 
   /** Returns a grade for each student of the list. */
@@ -121,12 +104,14 @@ final class Gradebook {
 
   /** Returns the uploads that count for nobody in the list. */
   List<Graded> unmatched() {
-    return unmatched;
+    return unmatched.values().stream()
+        .map(claim -> claim.graded().withNote("not matched with the class list"))
+        .toList();
   }
 
   /** Returns a result's points, or "" if they must be decided by hand. */
   static String points(Result result, Course course) {
-    return result.fault().equals(CONTESTED) ? "" : Points.of(result, course);
+    return result.fault().equals(IN_DOUBT) ? "" : Points.of(result, course);
   }
 
   /** Returns the list with the points and the feedback, in columns that it has or in new ones. */
@@ -144,11 +129,14 @@ final class Gradebook {
     char decimalSeparator = table.separator() == ';' ? ',' : '.';
     byRow.forEach((row, graded) -> {
       Result result = graded.result();
-      rows.get(row).set(points, points(result, course).replace('.', decimalSeparator));
-      rows.get(row).set(feedback, result.fault());
+      // A download of the late uploads must not erase the points that the others already have.
+      if (graded.files() != null || !rows.get(row).get(points).matches(".*[1-9].*")) {
+        rows.get(row).set(points, points(result, course).replace('.', decimalSeparator));
+        rows.get(row).set(feedback, result.fault());
+      }
     });
     list.rows()
-        .filter(row -> list.isMaximum(row) && table.cell(row, points).isEmpty())
+        .filter(row -> list.isMaximum(row) && rows.get(row).get(points).isBlank())
         .forEach(row ->
             rows.get(row).set(points, Points.possible(course).replace('.', decimalSeparator)));
     return new CsvTable(table.file(), table.separator(), rows).text();

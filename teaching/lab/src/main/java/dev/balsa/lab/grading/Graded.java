@@ -34,8 +34,7 @@ record Graded(
 
   /** Returns whether this is no submission, and neither its student nor its account is known. */
   boolean isStray() {
-    return (upload.source() instanceof Upload.Document
-            || result.fault().equals(UploadCheck.NOT_SUBMITTED))
+    return List.of(UploadCheck.NOT_A_ZIP, UploadCheck.NOT_SUBMITTED).contains(result.fault())
         && !isReadable()
         && upload.uploader().equals(Uploader.NONE);
   }
@@ -49,6 +48,10 @@ record Graded(
 
   Graded with(Result changed) {
     return new Graded(upload, changed, startIds, packedMillis, files);
+  }
+
+  Graded withNote(String note) {
+    return with(result.withNote(note));
   }
 
   /** Compares two uploads of one student by the best evidence that both have. */

@@ -19,9 +19,4 @@ final class Names {
         .filter(word -> !word.isEmpty())
         .toList();
   }
-
-  /** Returns whether one name is the other, or is short for it. */
-  static boolean agree(List<String> first, List<String> second) {
-    return first.containsAll(second) || second.containsAll(first);
-  }
 }

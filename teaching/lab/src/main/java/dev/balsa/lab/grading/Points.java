@@ -7,6 +7,7 @@ import dev.balsa.lab.submission.Inspection;
 import dev.balsa.lab.submission.Quiz;
 import dev.balsa.lab.submission.Step;
 import java.math.BigDecimal;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Adds up the points that a course profile gives. */
@@ -23,35 +24,31 @@ public final class Points {
     Quiz quiz = result.quiz();
     Challenges challenges = result.challenges();
     CodeResult code = result.code();
-    double steps =
-        Inspection.PARTS.stream()
-            .filter(part -> !result.isCopy() && Step.passed(result.steps(), part))
-            .mapToDouble(course::points)
-            .sum();
-    return text(
-        steps
-            + course.points("quiz") * (quiz == null ? 0 : quiz.right()) / Quiz.QUESTIONS
-            + course.points("challenges")
-                * (challenges == null ? 0 : challenges.solved().size())
-                / Challenges.COUNT
-            + stages(course, code == null ? 0 : code.passed()));
+    return total(
+        course,
+        part -> !result.isCopy() && Step.passed(result.steps(), part),
+        quiz == null ? 0 : quiz.right(),
+        challenges == null ? 0 : challenges.solved().size(),
+        code == null ? 0 : code.passed());
   }
 
   static String possible(Course course) {
-    return text(
-        Inspection.PARTS.stream().mapToDouble(course::points).sum()
-            + course.points("quiz")
-            + course.points("challenges")
-            + stages(course, Stage.values().length));
+    return total(course, _ -> true, Quiz.QUESTIONS, Challenges.COUNT, Stage.values().length);
+  }
+
+  private static String total(
+      Course course, Predicate<String> steps, int right, int solved, int stages) {
+    double points =
+        Inspection.PARTS.stream().filter(steps).mapToDouble(course::points).sum()
+            + course.points("quiz") * right / Quiz.QUESTIONS
+            + course.points("challenges") * solved / Challenges.COUNT
+            + stages(course, stages);
+    return BigDecimal.valueOf(Math.round(points * 100), 2).stripTrailingZeros().toPlainString();
   }
 
   private static double stages(Course course, int passed) {
     return IntStream.rangeClosed(1, passed)
         .mapToDouble(stage -> course.points("stage-" + stage))
         .sum();
-  }
-
-  private static String text(double points) {
-    return BigDecimal.valueOf(Math.round(points * 100), 2).stripTrailingZeros().toPlainString();
   }
 }

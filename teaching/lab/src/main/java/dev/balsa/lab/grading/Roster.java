@@ -115,7 +115,9 @@ final class Roster {
         .findFirst()
         .or(() ->
             byNumber.getOrDefault(number, List.of()).stream()
-                .filter(owner -> Names.agree(owner.name, name))
+                // A file's name may have only a part of the student's.
+                .filter(owner -> owner.name.containsAll(name))
+                .filter(owner -> !graded.isReadable() || name.containsAll(owner.name))
                 .findFirst()
                 .filter(
                     _ -> !Student.isPlaceholder(number) || !Student.isPlaceholder(student.name())));
@@ -124,7 +126,8 @@ final class Roster {
   /** Returns whether a student may have corrected the name, rather than copied another's run. */
   private static boolean mayBeRenamed(Owner owner, Student student) {
     List<String> name = Names.words(student.name());
-    return Names.agree(owner.name, name)
+    return owner.name.isEmpty()
+        || name.isEmpty()
         || !Collections.disjoint(owner.name, name)
         || Student.isPlaceholder(owner.student.name())
         || Student.isPlaceholder(student.name());

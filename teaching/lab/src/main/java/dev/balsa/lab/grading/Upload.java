@@ -22,9 +22,6 @@ record Upload(String path, long modifiedMillis, Source source) {
   /** An upload that cannot be graded. */
   record Unusable(String reason) implements Source {}
 
-  /** A file that is no archive, such as a PDF or a platform's receipt. */
-  record Document() implements Source {}
-
   String fileName() {
     return path.substring(path.lastIndexOf('/') + 1);
   }

@@ -63,7 +63,6 @@ record UploadCheck(Course course, ChallengeReplay replay, @Nullable Checker chec
     try {
       return switch (upload.source()) {
         case Upload.Unusable(String reason) -> Graded.failed(upload, reason);
-        case Upload.Document() -> Graded.failed(upload, NOT_A_ZIP);
         case Upload.Directory(String path, List<StoredFile> files) ->
             graded(upload, directory(files, path, 0, 0));
         case Upload.Archive(StoredFile file) -> graded(upload, archive(file, 0));

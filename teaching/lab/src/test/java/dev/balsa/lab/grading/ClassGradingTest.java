@@ -84,6 +84,16 @@ class ClassGradingTest {
   }
 
   @Test
+  void namesTheStudentsWhosePointsAreInDoubt() throws Exception {
+    DrawnClass drawn = new DrawnClass(directory, DrawnClass.Platform.MOODLE, 3, 0, Seeds.FIRST);
+    assertThat(grade(drawn, "", drawn.classList().replace("S1001", "T7"), "--csv")).isZero();
+    assertThat(err.toString()).containsOnlyOnce("Enter the points of").contains("points of T7 ");
+    assertThat(directory.resolve("reports/gradebook.csv"))
+        .content(UTF_8)
+        .contains("T7,,not graded");
+  }
+
+  @Test
   void writesNoGradebookThatWouldBeWrong() throws Exception {
     DrawnClass drawn = new DrawnClass(directory, DrawnClass.Platform.FOLDER, 1, 0, Seeds.FIRST);
     assertThat(grade(drawn, "points-stage-2 = 1", drawn.classList(), "--csv")).isEqualTo(2);

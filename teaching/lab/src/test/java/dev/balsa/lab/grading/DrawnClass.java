@@ -68,6 +68,7 @@ final class DrawnClass {
   final List<Student> students = new ArrayList<>();
   final List<Double> points = new ArrayList<>();
   final Map<String, byte[]> download = new TreeMap<>();
+  private final List<Oddity> oddities = new ArrayList<>();
   private final Path scratch;
   private final Platform platform;
 
@@ -76,7 +77,6 @@ final class DrawnClass {
     this.scratch = scratch;
     this.platform = platform;
     Random random = new Random(seed);
-    List<Oddity> oddities = new ArrayList<>();
     for (int i = 0; i < size; i++) {
       oddities.add(i < odd ? Oddity.values()[1 + i % (Oddity.values().length - 1)] : Oddity.NONE);
       String first = FIRST_NAMES.get(random.nextInt(FIRST_NAMES.size()));
@@ -103,7 +103,7 @@ final class DrawnClass {
     String number =
         switch (oddity) {
           case PLACEHOLDER_NUMBER, ANOTHER_PLACEHOLDER_NUMBER -> "NUMBER";
-          case CLASSMATES_NUMBER -> students.get((index + 1) % students.size()).srn();
+          case CLASSMATES_NUMBER -> students.get(oddities.indexOf(Oddity.NONE)).srn();
           default -> real.srn();
         };
     Student typed = new Student(number, real.name(), "A");

@@ -25,6 +25,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
+import org.apache.commons.io.function.Uncheck;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,7 +82,7 @@ class GradebookTest {
         "Name,ID in 2026|Tom Berg,|Asha,42",
         "Email,Login|7@example.org,7|42@example.org,42",
         "Last Name,First Name,Email|Berg,Tom,tom@example.org|RAO,Ásha,asha@example.org",
-        "Name,ID|\"Berg,|Tom\",7|Asha Rao,43"
+        "Name,ID|\"Berg,|Tom\",7|Asha Rao,42"
       })
   void findsTheStudentsInOrdinaryLists(String list) throws IOException {
     for (byte[] saved :
@@ -147,10 +148,93 @@ class GradebookTest {
     assertThat(csv("Seat,ID|42,7|7,42")).endsWith("|42,7,0,none|7,42,3,|");
   }
 
+  /** Asha Rao has a right upload, and Tom Berg and Meena Iyer have at most the given one. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '!',
+      textBlock =
+          """
+          b.zip                   ! 7      ! Thomas Berg ! 2.5 ! 0
+          b.zip                   ! 7      ! टॉम         ! 2.5 ! 0
+          b.zip                   ! 7      ! Your Name   ! 2.5 ! 0
+          b.zip                   ! 7      ! T.          ! 2.5 ! 0
+          bergtom_1_1_b.zip       ! 7      ! Nickname    ! 2.5 ! 0
+          b.zip                   ! NUMBER ! Tom Berg    ! 2.5 ! 0
+          b.zip                   ! 42     ! Tom Berg    ! 2.5 ! 0
+          bergtom_501_1_b.zip     ! 77     ! Nickname    ! 2.5 ! 0
+          b.zip                   ! 77     ! Tom Berg    ! ''  ! 0
+          bergtom_999_1_b.zip     ! 77     ! Tom Berg    ! ''  ! 0
+          b.zip                   ! 8      ! Tom Berg    ! 2.5 ! 0
+          b.zip                   ! 8      ! Not Listed  ! 0   ! ''
+          b.zip                   ! 8      ! Asha Rao    ! 0   ! 0
+          iyermeena_502_1_b.zip   ! 8      ! Tom Berg    ! ''  ! ''
+          bergtom_501_1_b.zip     ! 8      ! Meena Iyer  ! ''  ! ''
+          bergtom_501_1_b.zip     ! 42     ! Asha Rao    ! ''  ! 0
+          b.zip                   ! 77     ! Not Listed  ! 0   ! 0
+          """)
+  void pointsNeedSignsThatAgree(String path, String number, String name, String tom, String meena)
+      throws IOException {
+    uploads.add(passing(path, number, name));
+    profile += "\nid-label = No";
+    assertThat(points("No,Name,User|42,Asha Rao,500|7,\"Berg, Tom\",501|8,Meena Iyer,502"))
+        .containsExactly("2.5", tom, meena);
+  }
+
   @Test
-  void accountIdentifiesAStudentWithAWrongNumberAndANickname() throws IOException {
-    uploads.add(passing("bergthomas_1_1_a.zip", "X1", "Tom"));
-    assertThat(csv("ID,Name|42,Asha Rao|7,\"Berg, Thomas\"")).endsWith("Thomas\",2.5,|");
+  void firstNameOrSimilarNameProvesNothingWithoutTheAccount() throws IOException {
+    String list = "ID,First name,Last name|42,Asha,Rao|7,Tom,Berg|8,Thomas,Berg";
+    for (String name : List.of("Tom", "Tom Berg")) {
+      uploads.add(passing("b.zip", "8", name));
+      assertThat(points(list)).containsExactly("2.5", "", "");
+      uploads.removeLast();
+    }
+    uploads.add(passing("bergtom_1_1_b.zip", "8", "Tom Berg"));
+    assertThat(points(list)).containsExactly("2.5", "2.5", "0");
+    uploads.set(1, passing("b.zip", "NUMBER", "Tom"));
+    assertThat(points(list)).containsExactly("2.5", "", "0");
+    assertThat(points("ID,Name|42,Asha Rao|7,Tom")).containsExactly("2.5", "2.5");
+  }
+
+  private List<String> points(String list) throws IOException {
+    return gradebook(list).matched().stream()
+        .map(each -> Gradebook.points(each.result(), Uncheck.get(this::course)))
+        .toList();
+  }
+
+  @Test
+  void nobodyGetsAnotherStudentsPointsInDrawnClasses() throws IOException {
+    Random random = new Random(Seeds.FIRST);
+    for (int round = 0; round < 200; round++) {
+      uploads.subList(1, uploads.size()).clear();
+      StringBuilder list = new StringBuilder("ID,Name|42,Asha Rao");
+      List<String> own = new ArrayList<>(List.of("a.zip"));
+      for (int i = 0; i < 8; i++) {
+        String name = "Jo " + (char) ('a' + i) + "x";
+        list.append("|S" + i + "," + name);
+        own.add(i + ".zip");
+        switch (random.nextInt(4)) {
+          case 0 -> uploads.add(passing(i + ".zip", "S" + i, name));
+          case 1 -> uploads.add(passing(i + ".zip", "S" + random.nextInt(10), name));
+          case 2 -> uploads.add(passing("namesake" + i + ".zip", "T" + i, name));
+          default -> {}
+        }
+      }
+      profile = "id-label = ID";
+      List<Graded> matched = gradebook(list.toString()).matched();
+      for (int i = 0; i < own.size(); i++) {
+        String path = own.get(i);
+        Graded graded = matched.get(i);
+        assertThat(graded.upload().path()).isIn("", path);
+        if (uploads.stream().anyMatch(each -> each.upload().path().equals(path))) {
+          assertThat(Gradebook.points(graded.result(), course())).isIn("", "3");
+        }
+      }
+    }
+  }
+
+  @Test
+  void keepsThePointsOfStudentsWhoAreNotInTheDownload() throws IOException {
+    assertThat(csv("ID,Raft lab|42,1|7,2|8,-|9,0.00")).endsWith("|42,2.5,|7,2,|8,0,none|9,0,none|");
   }
 
   @Test
@@ -163,16 +247,17 @@ class GradebookTest {
 
   @Test
   void nobodyGetsPointsOnDoubtfulEvidence() throws IOException {
+    profile += "\nid-label = ID";
     uploads.add(passing("b.zip", "X1", "Jo Li"));
     uploads.add(passing("c.zip", "X2", "Tom Berg"));
     uploads.add(passing("d.zip", "X3", "Tom Berg"));
     uploads.add(passing("e.zip", "X4", "Asha Rao"));
     uploads.add(passing("f.zip", "5", "Ravi Kumar"));
     String list = "ID,Name|42,Asha Rao|1,Jo Li|2,Jo Li|3,Tom Berg|4,Ravi Kumar|5,Ravi Kumar Singh";
-    assertThat(csv(list))
-        .contains(
-            "|1,Jo Li,0,none|2,Jo Li,0,none|3,Tom Berg,,several",
-            "Kumar,0,none|5,Ravi Kumar Singh,2.5,");
+    assertThat(points(list)).containsExactly("2.5", "", "", "", "", "");
+    assertThat(csv(list)).contains("|3,Tom Berg,,not graded yet");
+    uploads.add(passing("g.zip", "4", "Ravi Kumar"));
+    assertThat(points(list)).endsWith("2.5", "2.5");
     assertThat(gradebook(list).unmatched().stream().map(each -> each.upload().path()))
         .containsExactly("b.zip", "c.zip", "d.zip", "e.zip");
   }

@@ -419,6 +419,14 @@ class GradingTest {
   }
 
   @Test
+  void nameThatIsPartOfAnotherIsAnotherStudents() throws Exception {
+    download.put("a.zip", zip(run("S5", "Ravi Kumar", 2)));
+    download.put("b.zip", zip(run("S5", "Ravi Kumar Singh", 3)));
+    download.put("c.zip", zip(run("S5", "Ravi", 4)));
+    assertThat(rows()).hasSize(3);
+  }
+
+  @Test
   void correctedNameIsNoCopyButAnotherNameIs() throws Exception {
     download.put("a.zip", zip(run("S5", "Asah Rao", 2)));
     download.put("b.zip", zip(run("S5", "Asha Rao", 2)));
