@@ -57,7 +57,8 @@ final class ClassList {
     Set<String> numbers =
         submitted.stream().map(each -> key(each.srn())).collect(Collectors.toSet());
     numberColumn = numberColumn(numbers, named.size(), idLabel);
-    List<Integer> known = numberColumn == NONE ? named : rowsWith(numbers, numberColumn);
+    List<Integer> numbered = rowsWith(numbers, numberColumn);
+    List<Integer> known = numbered.isEmpty() ? named : numbered;
     for (int row = 0; row < table.rows().size(); row++) {
       for (String cell : numberColumn == NONE ? table.rows().get(row) : List.of(number(row))) {
         if (ROUNDED.matcher(cell).matches()) {
@@ -95,14 +96,17 @@ final class ClassList {
     int width = table.rows().stream().mapToInt(List::size).max().orElse(0);
     int best = NONE;
     int rival = NONE;
+    int labeled = NONE;
     long bestCount = 0;
     for (int column = 0; column < width; column++) {
       int index = column;
       List<Integer> rows = rowsWith(numbers, column);
       long count = rows.stream().map(row -> key(table.cell(row, index))).distinct().count();
-      if (count > 0
-          && allRows().anyMatch(row -> table.cell(row, index).equalsIgnoreCase(idLabel))) {
-        return column;
+      if (allRows().anyMatch(row -> table.cell(row, index).equalsIgnoreCase(idLabel))) {
+        labeled = column;
+        if (count > 0) {
+          return column;
+        }
       }
       if (count > bestCount) {
         best = column;
@@ -114,7 +118,7 @@ final class ClassList {
     }
     // A few numbers can equal grades or row numbers by chance.
     if (2 * bestCount < namesFound) {
-      return NONE;
+      return labeled;
     }
     if (rival != NONE) {
       throw new IllegalArgumentException(

@@ -25,8 +25,12 @@ record Uploader(String name, String id, long attempt) {
   private static final Pattern CANVAS =
       Pattern.compile("([^_]+)(?:_late|_LATE)?_(\\d+)_(\\d{1,18})_.+\\.\\w+");
 
-  /** {@code 123-456 - Jane Doe - Jan 5, 2026 1000 AM}, a directory or a prefix. */
-  private static final Pattern BRIGHTSPACE = Pattern.compile("(\\d+)-\\d+ - (.+?) ?- .+");
+  /**
+   * {@code 123-456 - Jane Doe - Jan 5, 2026 1000 AM}, a directory or a prefix. The year and the
+   * time distinguish it from a shared folder such as {@code 2025-26 - Systems - Lab 4}.
+   */
+  private static final Pattern BRIGHTSPACE =
+      Pattern.compile("(\\d+)-\\d+ - (.+?) ?- .*20\\d\\d\\D+\\d\\d?\\D?\\d\\d.*");
 
   /**
    * Returns the account in a path, or {@link #NONE}. The outermost match wins, because students

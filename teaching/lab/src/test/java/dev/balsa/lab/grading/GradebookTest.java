@@ -233,6 +233,12 @@ class GradebookTest {
   }
 
   @Test
+  void namesakeIsInDoubtEvenAsTheOnlyUpload() throws IOException {
+    assertThat(points("SRN,Name|7,Tom Berg|8,Asha Rao")).containsExactly("0", "");
+    assertThat(points("SRN,Name|,Tom Berg|,Asha Rao")).containsExactly("0", "2.5");
+  }
+
+  @Test
   void keepsThePointsOfStudentsWhoAreNotInTheDownload() throws IOException {
     assertThat(csv("ID,Raft lab|42,1|7,2|8,-|9,0.00")).endsWith("|42,2.5,|7,2,|8,0,none|9,0,none|");
   }

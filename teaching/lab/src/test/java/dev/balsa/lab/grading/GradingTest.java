@@ -427,6 +427,14 @@ class GradingTest {
   }
 
   @Test
+  void folderNamedAfterTheAcademicYearIsNoAccount() throws Exception {
+    String folder = "2025-26 - Systems - Lab 4/";
+    download.put(folder + ASHA + ".zip", zip(asha));
+    download.put(folder + RAVI + ".pdf", JUNK);
+    assertThat(summary(rows())).containsExactly("PES1UG20CS001 ok null", "S2 FAIL null");
+  }
+
+  @Test
   void correctedNameIsNoCopyButAnotherNameIs() throws Exception {
     download.put("a.zip", zip(run("S5", "Asah Rao", 2)));
     download.put("b.zip", zip(run("S5", "Asha Rao", 2)));
