@@ -3,7 +3,7 @@ import { isInternal } from '../model.js';
 import { Narration } from '../narration.js';
 
 /** A screen reader cannot announce everything; these come first. */
-const IMPORTANT_EVENTS = new Set(['leader', 'committed', 'killed', 'interrupted', 'silent']);
+const IMPORTANT_EVENTS = new Set(['leader', 'leads', 'committed', 'killed', 'interrupted', 'silent']);
 
 export class TapeNarration extends Narration {
   #committed = 0;
@@ -64,7 +64,8 @@ export class TapeNarration extends Narration {
       this.#term = term;
       this.#searching.clear();
     } else this.#searching.add(node);
-    return [role, node, term];
+    /* A state does not say when its leader was elected. */
+    return [kind === 'state' ? 'leads' : role, node, term];
   }
 
   #describeCommit(commit) {

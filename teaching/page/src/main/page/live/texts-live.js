@@ -72,6 +72,7 @@ export function clusterTexts(isLab, nameOf) {
       'pre-candidate': id => `*${Node(id)}* has not heard from a leader and starts a PreVote round.`,
       candidate: (id, term) => `*${Node(id)}* is a candidate in term ${term} and requests votes.`,
       leader: (id, term) => `*${Node(id)}* is elected leader of term ${term}.`,
+      leads: (id, term) => `*${Node(id)}* is the leader of term ${term}.`,
       follows: (id, leader, term) => `*${Node(id)}* follows ${node(leader)} in term ${term}.`,
       committed: index => `Entry ${index} is stored on a ${majority} and is *committed*.`,
       restored: (id, index) => `*${Node(id)}* has installed a snapshot up to entry ${index}.`,

@@ -133,6 +133,8 @@ final class LiveTest {
     lines.add("{\"kind\":\"now\",\"nanos\":3000000000,\"lag\":300000000}\n");
     untilShown("All nodes are up");
     untilShown("s behind");
+    assertThat(chromium.value("document.getElementById('sentence').textContent"))
+        .isEqualTo("Node 1 is the leader of term 4.");
     lines.add(
         """
         {"kind":"stopped","node":1,"nanos":3100000000,"why":"killed"}
