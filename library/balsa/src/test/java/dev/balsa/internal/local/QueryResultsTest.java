@@ -7,10 +7,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -38,5 +40,34 @@ class QueryResultsTest {
         .allSatisfy(list -> assertThat(list).containsExactly(new int[] {1}));
     assertThat(copiedDays).containsExactly(DayOfWeek.MONDAY);
     assertThat(QueryResults.<String>copy(null)).isNull();
+  }
+
+  @Test
+  void copyOfAViewFindsWhatTheViewFinds() {
+    TreeMap<String, Integer> names = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    names.put("Ann", 1);
+    Map<String, Integer> map = QueryResults.copy(Collections.unmodifiableMap(names));
+    Set<String> set = QueryResults.copy(Collections.unmodifiableSet(names.keySet()));
+    names.clear();
+    assertThat(map.get("ann")).isEqualTo(1);
+    assertThat(set.remove("ann")).isTrue();
+
+    IdentityHashMap<List<String>, Integer> twins = new IdentityHashMap<>();
+    twins.put(new ArrayList<>(), 1);
+    twins.put(new ArrayList<>(), 2);
+    assertThat(QueryResults.copy(Collections.unmodifiableMap(twins))).hasSize(2);
+    assertThat(QueryResults.copy(twins.keySet())).hasSize(2);
+  }
+
+  @Test
+  void containerThatIsReachedAgainIsCopiedOnce() {
+    Map<String, Object> root = new TreeMap<>();
+    Map<String, Object> child = new TreeMap<>(Map.of("parent", root));
+    root.putAll(Map.of("left", child, "right", child));
+
+    Map<String, Object> copy = QueryResults.copy(root);
+
+    assertThat(copy.get("left")).isSameAs(copy.get("right")).isNotSameAs(child);
+    assertThat(((Map<?, ?>) copy.get("left")).get("parent")).isSameAs(copy);
   }
 }
