@@ -38,8 +38,18 @@ final class CompletionExecutor implements Executor {
   private final LongAdder finishedTasks = new LongAdder();
   private final String name;
   private final Executor platformThreads;
+  private final Runnable pause;
+
+  /** The active workers that count as blocked. Confined to the worker that is starting. */
+  private long blockedWorkers;
 
   CompletionExecutor(String name, int platformThreadsMax) {
+    this(name, platformThreadsMax, () -> LockSupport.parkNanos(BLOCKED_NANOS));
+  }
+
+  /** Creates an executor whose standby worker calls {@code pause} between its checks. */
+  CompletionExecutor(String name, int platformThreadsMax, Runnable pause) {
+    this.pause = pause;
     this.name = name;
     this.platformThreads =
         new ThreadPoolExecutor(
@@ -91,10 +101,17 @@ final class CompletionExecutor implements Executor {
   }
 
   private void standBy() {
-    while (!tasks.isEmpty() && activeWorkers() >= ACTIVE_WORKERS) {
+    while (!tasks.isEmpty()) {
+      long active = activeWorkers();
+      blockedWorkers = Math.min(blockedWorkers, active);
+      if (active - blockedWorkers < ACTIVE_WORKERS) {
+        return;
+      }
       long before = finishedTasks.sum();
-      LockSupport.parkNanos(BLOCKED_NANOS);
-      if (finishedTasks.sum() - before < ACTIVE_WORKERS) {
+      pause.run();
+      if (finishedTasks.sum() - before < active) {
+        // Only one is counted at a time, because a busy machine makes all of them look blocked.
+        blockedWorkers++;
         return;
       }
     }
