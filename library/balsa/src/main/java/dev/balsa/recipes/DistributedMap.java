@@ -191,8 +191,8 @@ public interface DistributedMap<K, V> {
   CompletableFuture<@Nullable V> putIfAbsentAsync(K key, V value, Duration timeToLive);
 
   /**
-   * Sets the value of a key if the key is present, and removes any time to live. If the previous
-   * value cannot be decoded, nothing changes.
+   * Sets the value of a key if the key is present, and removes any time to live. A previous value
+   * that cannot be decoded stays stored.
    *
    * @param key the key
    * @param value the value
@@ -465,8 +465,8 @@ public interface DistributedMap<K, V> {
    * {@link #compute(Object, UnaryOperator)}. Where the JDK compares values with {@code equals}, so
    * does the view. Because it returns copies, it also matches an object with the same encoding.
    *
-   * <p>{@code put}, {@code replace} and {@code remove} read the previous value first, and change
-   * nothing if it cannot be decoded.
+   * <p>{@code put}, {@code replace} and {@code remove} read the previous value first, and leave it
+   * stored if it cannot be decoded.
    *
    * @return the view
    */

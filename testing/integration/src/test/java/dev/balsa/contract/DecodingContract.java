@@ -9,15 +9,19 @@ import dev.balsa.codec.Codec;
 import dev.balsa.exception.CodecException;
 import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedQueue;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -74,6 +78,72 @@ interface DecodingContract extends TwoInstances {
     }
     assertThatThrownBy(old.replaceAsync("k", order)::join).hasCauseInstanceOf(CodecException.class);
     assertThat(current.all()).containsExactly(Map.entry("k", new NewOrder(1, "new")));
+  }
+
+  /** Returns a map that runs an action, such as another write, whenever it decodes a value. */
+  private DistributedMap<String, Long> interleaved(String name, Runnable action) {
+    Codec<Long> numbers = Codec.text(Long.class);
+    return first()
+        .map(
+            name,
+            Codec.utf8(),
+            Codec.of(
+                numbers::encode,
+                bytes -> {
+                  action.run();
+                  return numbers.decode(bytes);
+                }));
+  }
+
+  @Test
+  default void putAndReplaceSucceedOnAKeyThatAlwaysChanges() {
+    String name = newName();
+    DistributedMap<String, Long> other = second().map(name, Long.class);
+    List<Long> replaced = new ArrayList<>();
+    DistributedMap<String, Long> map =
+        interleaved(
+            name,
+            () -> {
+              assertThat(replaced).as("the writes that a call has lost to").hasSizeLessThan(20);
+              replaced.add(other.asMap().put("k", 0L));
+            });
+    map.put("k", 0L);
+    assertThat(map.asMap().put("k", 1L)).isZero();
+    assertThat(map.replace("k", 2L)).isZero();
+    assertThat(replaced).containsOnlyOnce(1L, 2L);
+  }
+
+  @Test
+  default void replaceOfABusyKeyDoesNotCreateIt() {
+    String name = newName();
+    DistributedMap<String, Long> other = second().map(name, Long.class);
+    Queue<Runnable> writes =
+        new ArrayDeque<>(List.of(() -> other.put("k", 1L), () -> other.remove("k")));
+    DistributedMap<String, Long> map = interleaved(name, () -> writes.remove().run());
+    map.put("k", 0L);
+    assertThat(map.replace("k", 2L)).isNull();
+    assertThat(other.all()).isEmpty();
+  }
+
+  /** Puts a number while others write the given texts, of which the last must remain. */
+  private Throwable failureOfPutAmid(String... texts) {
+    String name = newName();
+    DistributedMap<String, String> other = second().map(name, Codec.utf8(), Codec.utf8());
+    Queue<String> writes = new ArrayDeque<>(List.of(texts));
+    DistributedMap<String, Long> map =
+        interleaved(
+            name, () -> Optional.ofNullable(writes.poll()).ifPresent(text -> other.put("k", text)));
+    map.put("k", 0L);
+    Throwable failure = catchThrowable(() -> map.asMap().put("k", 2L));
+    assertThat(other.get("k")).isEqualTo(texts[texts.length - 1]);
+    return failure;
+  }
+
+  @Test
+  default void putOfABusyKeyKeepsAValueThatItCannotDecode() {
+    assertThat(failureOfPutAmid("text")).isInstanceOf(CodecException.class);
+    assertThat(failureOfPutAmid("1", "text")).isInstanceOf(CodecException.class);
+    assertThat(failureOfPutAmid("1", "text", "later")).isInstanceOf(UnknownOutcomeException.class);
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.balsa.internal.requests;
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.CodecException;
+import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
@@ -12,6 +13,7 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.DeleteRangeResponse;
+import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
@@ -108,14 +110,64 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
         found -> {
           KeyValue guess = first(found);
           T previous = guess == null ? null : decodeOrNull(codec, guess);
-          return (guess == null ? creates : previous != null)
-              ? attempt(guess, change, expiry)
-                  .<@Nullable T>then(response ->
-                      response.succeeded() ? Steps.<@Nullable T>done(previous) : careful)
-              : careful;
+          if (guess == null ? !creates : previous == null) {
+            return careful;
+          }
+          return attempt(guess, change, expiry)
+              .<@Nullable T>then(response -> {
+                if (response.succeeded()) {
+                  return Steps.<@Nullable T>done(previous);
+                }
+                return change instanceof PutRequest put
+                        && expiry instanceof Expiry.Never
+                        && (value(pair(response)) != null || creates)
+                    ? overwrite(put, creates)
+                    : careful;
+              });
         };
     return this.<@Nullable T>writing(
         change, requests.guess(RangeRequest.of(key)).<@Nullable T>then(optimistic));
+  }
+
+  /**
+   * Puts a value whatever the key holds by then, because a conditional write of a busy key could
+   * lose for as long as others keep writing. The result is the previous value or null.
+   */
+  private Steps<@Nullable T> overwrite(PutRequest put, boolean creates) {
+    Compare exists = Compare.of(key, Compare.Target.VERSION, Compare.Relation.GREATER, 0);
+    var request =
+        new TxnRequest(creates ? List.of() : List.of(exists), List.of(put.withPrevKv()), List.of());
+    return requests
+        .write(request, TxnResponse.class)
+        .<@Nullable T>then(response -> {
+          KeyValue replaced =
+              response.succeeded()
+                  ? response.responses().getFirst().as(PutResponse.class).prevKv()
+                  : null;
+          try {
+            return Steps.<@Nullable T>done(value(replaced));
+          } catch (CodecException undecodable) {
+            return restore(Objects.requireNonNull(replaced), response.revision(), undecodable);
+          }
+        });
+  }
+
+  /** Reverses the write of a revision, and fails for the given reason. */
+  private Steps<@Nullable T> restore(KeyValue replaced, long revision, CodecException reason) {
+    PutRequest put = PutRequest.of(key, replaced.value()).withLease(replaced.lease());
+    var request =
+        new TxnRequest(List.of(Compare.unchanged(key, revision)), List.of(put), List.of());
+    return requests
+        .write(request, TxnResponse.class)
+        .as(TxnResponse::succeeded)
+        .ifRejected(rejected -> Steps.done(false))
+        .<@Nullable T>then(isRestored -> {
+          throw isRestored
+              ? reason
+              : new UnknownOutcomeException(
+                  "the write has replaced a value that cannot be decoded: " + reason.getMessage(),
+                  reason);
+        });
   }
 
   /** Decodes the value of a pair, or returns null if that fails. */
