@@ -333,7 +333,7 @@ func (s *sequence) survivor() *member.Member {
 func (s *sequence) forceNewCluster(source) {
 	s.members = []*member.Member{s.survivor()}
 	s.step("force a new cluster")
-	s.start("--force-new-cluster")
+	s.force()
 	s.restored(s.model)
 }
 
@@ -378,8 +378,14 @@ func (s *sequence) forceFromDisks(saved source) {
 	}
 	s.members = []*member.Member{s.restoreDisks(saved)}
 	s.step("force a new cluster on %s", s.members[0].Name)
-	s.start("--force-new-cluster")
+	s.force()
 	s.restored(saved.contents)
+}
+
+// force starts the only member as a new cluster, also if its last start did so too.
+func (s *sequence) force() {
+	s.must(os.RemoveAll(filepath.Join(data(s.members[0]), "member", "new-cluster-forced")))
+	s.start("--force-new-cluster")
 }
 
 func (s *sequence) restoreFromDisks(saved source) {

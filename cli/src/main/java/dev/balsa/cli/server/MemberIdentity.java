@@ -63,7 +63,7 @@ record MemberIdentity(
         stored.startedWith().stream()
             .map(each -> Member.of(each.member(), each.address()))
             .toList();
-    if (flags.isOn(Flag.FORCE_NEW_CLUSTER)) {
+    if (ForceMarker.shouldForce(flags)) {
       DirectorySummary data = QuorumRecovery.inspect(name, flags.memberDirectory(), number);
       String address = data.address(stored.identity().memberId());
       if (!address.isEmpty()) {
@@ -75,6 +75,7 @@ record MemberIdentity(
           survivor.cluster(flags, security).settings(FlagSettings.member(flags)),
           number,
           /* force= */ false);
+      ForceMarker.create(flags);
       FencedDirectory fence = data.fence();
       if (fence != null) {
         ServerLog.warn(

@@ -47,6 +47,7 @@ final class ServerProcess implements Server.Lifecycle {
 
   @Override
   public void started(Server server) throws InterruptedException {
+    ForceMarker.deleteIfFlagIsOff(flags);
     observer = server.member().store().observer();
     names.of(server.member().store());
     EtcdIds ids = new EtcdIds(server.member().identity().clusterId(), server.member().aliases());

@@ -387,6 +387,34 @@ class EtcdClusterTest {
   }
 
   @Test
+  void forgottenForceFlagActsOnce() throws Exception {
+    String force = "--force-new-cluster";
+    a.start().ready();
+    a.close();
+    a.start(force).ready();
+    long clusterId = a.status().getHeader().getClusterId();
+    a.add(b.peerUrl(), false);
+    b.start(EXISTING, initialCluster(a, b)).ready();
+    b.put("k", "v");
+    b.close();
+    a.close();
+
+    ForceMarker.deleteIfFlagIsOff(Flags.of(a.arguments(force), Map.of()));
+    a.start(force);
+    b.start().ready();
+    a.ready();
+    assertThat(a.status().getHeader().getClusterId()).isEqualTo(clusterId);
+    assertThat(a.members()).hasSize(2);
+    b.close();
+    a.close();
+
+    ForceMarker.deleteIfFlagIsOff(Flags.of(a.arguments(), Map.of()));
+    a.start(force).ready();
+    assertThat(a.members()).hasSize(1);
+    assertThat(a.get("k")).isEqualTo("v");
+  }
+
+  @Test
   void largeRequestsReachFollowersAndOnlyTheLeaderMovesLeadership() throws Exception {
     String large = "--max-request-bytes=10485760";
     String patient = "--election-timeout=10000";
