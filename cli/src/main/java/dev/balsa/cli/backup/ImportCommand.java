@@ -2,6 +2,7 @@ package dev.balsa.cli.backup;
 
 import dev.balsa.cli.client.ClientTlsArguments;
 import dev.balsa.cli.client.EndpointOptions;
+import dev.balsa.cli.output.Confirmation;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.core.Check;
 import dev.balsa.core.json.JsonWriter;
@@ -23,6 +24,8 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -77,15 +80,16 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Option(
       names = "--follow",
-      description = "Replicate the source's writes until they stop, then compare HashKV values.")
+      description =
+          "Replicate the source's writes until you type 'done', then compare HashKV values.")
   private boolean follows;
 
   @Option(
       names = "--idle",
       paramLabel = "SECONDS",
       description =
-          "Stop following after this many seconds without a write (default: ${DEFAULT-VALUE}).")
-  private int idleSeconds = 5;
+          "Instead, stop following after this many seconds without a write. Required without a terminal.")
+  private @Nullable Integer idleSeconds;
 
   @Option(
       names = "--user",
@@ -114,7 +118,12 @@ public final class ImportCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "expected a file from 'etcdctl snapshot save', but " + file + " is a directory");
     }
-    Check.range("--idle", idleSeconds, 1, 3600);
+    if (idleSeconds != null) {
+      Check.range("--idle", idleSeconds, 1, 3600);
+    } else if (follows && !Confirmation.isPossible()) {
+      throw new IllegalArgumentException(
+          "without a terminal, --follow requires --idle SECONDS, which must be longer than any pause between your applications' writes");
+    }
     NewMember member = target.member();
     EtcdImport.Result result = target.importStore(this::read, request);
     StoreView view = result.store().view();
@@ -157,9 +166,7 @@ public final class ImportCommand implements Callable<Integer> {
         new SourceCluster(
             EndpointOptions.addresses(endpoints, tls), tls.tls(), user, this::report)) {
       EtcdImport copy = LiveImport.fetch(source, scratch, store);
-      return follows
-          ? LiveImport.follow(source, copy, Duration.ofSeconds(idleSeconds))
-          : copy.finish();
+      return follows ? LiveImport.follow(source, copy, endOfWrites()) : copy.finish();
     } catch (ClientException failure) {
       String reason = failure.reason();
       throw failure.isTransient()
@@ -174,6 +181,23 @@ public final class ImportCommand implements Callable<Integer> {
                   + reason
                   + "). If authentication is enabled, specify a root user with --user.");
     }
+  }
+
+  /** A pause between writes does not show that they have ended, so only the operator can tell. */
+  private Predicate<Duration> endOfWrites() {
+    if (idleSeconds != null) {
+      long seconds = idleSeconds;
+      return idle -> idle.toSeconds() >= seconds;
+    }
+    String prompt = "Stop all writers, because later writes are not copied. Then type 'done'.";
+    CompletableFuture<Boolean> confirmed =
+        CompletableFuture.supplyAsync(() -> Confirmation.await(prompt, "done"));
+    return _ -> {
+      if (!confirmed.getNow(true)) {
+        throw new Failure(ExitCode.FAILED, "Nothing was imported: the input ended before 'done'.");
+      }
+      return confirmed.isDone() && confirmed.join();
+    };
   }
 
   private void report(String line) {

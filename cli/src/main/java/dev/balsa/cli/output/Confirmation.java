@@ -7,22 +7,39 @@ import java.io.Console;
 public final class Confirmation {
   private Confirmation() {}
 
+  /** Returns whether there is a terminal on which to ask. */
+  @SuppressWarnings("SystemConsoleNull") // since JDK 25, it is null again without a terminal
+  public static boolean isPossible() {
+    Console console = System.console();
+    return console != null && console.isTerminal();
+  }
+
   /**
    * Prints a warning and a prompt on the terminal, and returns whether the user typed the expected
    * text.
    *
    * @throws Failure if there is no terminal
    */
-  @SuppressWarnings("SystemConsoleNull") // since JDK 25, it is null again without a terminal
   public static boolean ask(String warning, String prompt, String expected) {
-    Console console = System.console();
-    if (console == null || !console.isTerminal()) {
+    if (!isPossible()) {
       throw new Failure(
           ExitCode.USAGE,
           "Cannot ask for confirmation without a terminal. "
               + warning
               + " To confirm, run the command again with --yes.");
     }
-    return expected.equals(console.readLine("%n%s%n%s: ", warning, prompt));
+    return expected.equals(System.console().readLine("%n%s%n%s: ", warning, prompt));
+  }
+
+  /**
+   * Asks until the user types the expected text, and returns false if the input ends before that.
+   * Requires a terminal.
+   */
+  public static boolean await(String prompt, String expected) {
+    String line;
+    do {
+      line = System.console().readLine("%s%n", prompt);
+    } while (line != null && !line.strip().equalsIgnoreCase(expected));
+    return line != null;
   }
 }

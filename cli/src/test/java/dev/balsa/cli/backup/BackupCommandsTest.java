@@ -332,6 +332,7 @@ class BackupCommandsTest {
     Files.createDirectories(directory.resolve("used/member/snap"));
     rejected(ExitCode.USAGE, "new or empty directory", "import", text, "--data-dir", path("used"));
     rejected(ExitCode.USAGE, "--follow requires --from", "import", text, "--follow", target);
+    rejected(ExitCode.USAGE, "requires --idle", "import", "--from=h:1", "--follow", target);
     String keep = "--revision-offset=0";
     rejected(ExitCode.USAGE, "stopped etcd", "import", "--from=h:1", keep, target);
     rejected(ExitCode.USAGE, "above 0", "restore", path(""), "--salvage", keep, target);

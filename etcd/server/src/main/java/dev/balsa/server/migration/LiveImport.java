@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -39,6 +40,9 @@ public final class LiveImport {
    * query.
    */
   private static final Duration COMPACTION_INTERVAL = Duration.ofMinutes(5);
+
+  /** The interval at which an idle cluster is checked, and the import may end. */
+  private static final Duration POLL = Duration.ofSeconds(1);
 
   private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
 
@@ -70,16 +74,18 @@ public final class LiveImport {
   }
 
   /**
-   * Applies the cluster's writes to a copy until the cluster has been idle for the given time. Then
-   * copies its leases and compaction revision, and compares the HashKV of both.
+   * Applies the cluster's writes to a copy until its writers have stopped. Then copies its leases
+   * and compaction revision, and compares the HashKV of both.
    *
+   * @param haveStopped decides that, given the time since the last write; called after each second
+   *     without one
    * @throws IOException if the hashes differ, or the cluster has compacted revisions that the copy
    *     lacks
    * @throws ClientException if the cluster rejects a request or does not respond
    */
-  public static EtcdImport.Result follow(SourceCluster source, EtcdImport copy, Duration idle)
-      throws IOException {
-    long expected = new LiveImport(source, copy).followUntil(idle);
+  public static EtcdImport.Result follow(
+      SourceCluster source, EtcdImport copy, Predicate<Duration> haveStopped) throws IOException {
+    long expected = new LiveImport(source, copy).followUntil(haveStopped);
     EtcdImport.Result result = copy.finish();
     if (result.hashKv() != expected) {
       throw new IOException(
@@ -95,11 +101,11 @@ public final class LiveImport {
   }
 
   /** Returns the cluster's HashKV. */
-  private long followUntil(Duration idle) throws IOException {
+  private long followUntil(Predicate<Duration> haveStopped) throws IOException {
     long compactedNanos = System.nanoTime();
     while (true) {
-      source.report("Following at revision " + copy.revision() + ", until the writes stop.");
-      if (source.withMember(member -> watch(member, idle))) {
+      source.report("Following at revision " + copy.revision() + ".");
+      if (source.withMember(member -> watch(member, haveStopped))) {
         OptionalLong hash = source.withMember(this::finalHash);
         if (hash.isPresent()) {
           return hash.getAsLong();
@@ -112,8 +118,8 @@ public final class LiveImport {
     }
   }
 
-  /** Watches for one round, and returns whether the cluster is idle. */
-  private boolean watch(EtcdClient member, Duration idle) throws IOException {
+  /** Watches for one round, and returns whether the writers have stopped. */
+  private boolean watch(EtcdClient member, Predicate<Duration> haveStopped) throws IOException {
     long begun = System.nanoTime();
     long first = copy.revision() + 1;
     try (var stream = member.stream(Rpc.WATCH)) {
@@ -125,15 +131,16 @@ public final class LiveImport {
           .setStartRevision(first);
       stream.send(request.build());
       while (copy.revision() < first || System.nanoTime() - begun < ROUND.toNanos()) {
-        WatchResponse response = stream.next(idle.minusNanos(System.nanoTime() - lastWriteNanos));
+        WatchResponse response = stream.next(POLL);
         if (response == null) {
           if (stream.hasEnded()) {
             throw ClientException.unavailable("the watch was closed");
           }
-          if (revision(member) <= copy.revision()) {
+          if (revision(member) > copy.revision()) {
+            lastWriteNanos = System.nanoTime();
+          } else if (haveStopped.test(Duration.ofNanos(System.nanoTime() - lastWriteNanos))) {
             return true;
           }
-          lastWriteNanos = System.nanoTime();
         } else {
           add(response);
         }

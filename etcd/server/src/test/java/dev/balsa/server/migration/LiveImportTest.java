@@ -20,6 +20,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Uses a Balsa member in place of etcd, and therefore also tests its {@link SnapshotService}. */
 class LiveImportTest {
-  private static final Duration IDLE = Duration.ofMillis(50);
+  private static final Predicate<Duration> IDLE = _ -> true;
 
   @TempDir Path directory;
   @TempDir Path scratch;
@@ -88,6 +90,22 @@ class LiveImportTest {
     assertThat(view.leases().all()).extracting(Lease::ttlSeconds).containsExactly(700L);
     assertThatThrownBy(() -> hash(revision - 1)).hasMessageContaining("has been compacted");
     assertThatThrownBy(() -> hash(view.revision() + 1)).hasMessageContaining("future revision");
+  }
+
+  @Test
+  @SystemTest
+  void copiesWritesAfterPausesUntilToldThatTheWritersHaveStopped() throws IOException {
+    AtomicInteger pauses = new AtomicInteger();
+    Predicate<Duration> haveStopped =
+        _ -> {
+          if (pauses.incrementAndGet() > 2) {
+            return true;
+          }
+          calls.put("k" + pauses, "v", 0);
+          return false;
+        };
+    assertThat(LiveImport.follow(source, fetch(), haveStopped).store().view().keyCount())
+        .isEqualTo(2);
   }
 
   @Test
