@@ -170,7 +170,8 @@ public final class EventMerger {
       return;
     }
     long own = json.path("nanos").asLong();
-    if (!KINDS.containsKey(kind) || own <= stream.deliveredUntilNanos) {
+    List<String> names = KINDS.get(kind);
+    if (names == null || own <= stream.deliveredUntilNanos) {
       return;
     }
     if (stream.latestNanos == Long.MIN_VALUE) {
@@ -206,13 +207,13 @@ public final class EventMerger {
           nanos);
       stream.dropped = 0;
     }
-    hold(member, kind, json, nanos);
+    hold(member, kind, json, names, nanos);
   }
 
   /** Keeps a line, whose time is that of this machine, until it is released. */
-  private void hold(long member, String kind, JsonNode json, long nanos) {
+  private void hold(long member, String kind, JsonNode json, List<String> names, long nanos) {
     Stream stream = stream(member);
-    ObjectNode fields = fields(json, KINDS.get(kind));
+    ObjectNode fields = fields(json, names);
     if (kind.equals("state")) {
       stream.phase = Phase.REPORTING;
       // A reader that connects after a restart has missed the writes that produced these entries.
