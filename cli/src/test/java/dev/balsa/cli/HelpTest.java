@@ -136,6 +136,7 @@ class HelpTest {
     "GET x, balsa get",
     "sim, balsa simulate",
     "delete x, balsa del",
+    "set x y, balsa put",
     "members, balsa member list",
     "rebuild, balsa lab rebuild",
     "member promte 4, balsa member promote",

@@ -122,7 +122,8 @@ public final class ImportCommand implements Callable<Integer> {
       Check.range("--idle", idleSeconds, 1, 3600);
     } else if (follows && !Confirmation.isPossible()) {
       throw new IllegalArgumentException(
-          "without a terminal, --follow requires --idle SECONDS, which must be longer than any pause between your applications' writes");
+          "--follow requires --idle unless both its input and its output are a terminal. Choose a"
+              + " time that is longer than any pause between your applications' writes");
     }
     NewMember member = target.member();
     EtcdImport.Result result = target.importStore(this::read, request);
@@ -191,7 +192,8 @@ public final class ImportCommand implements Callable<Integer> {
     }
     String prompt = "Stop all writers, because later writes are not copied. Then type 'done'.";
     CompletableFuture<Boolean> confirmed =
-        CompletableFuture.supplyAsync(() -> Confirmation.await(prompt, "done"));
+        CompletableFuture.supplyAsync(() -> Confirmation.await(prompt, "done"))
+            .whenComplete((_, _) -> report("Waiting for a second without writes."));
     return _ -> {
       if (!confirmed.getNow(true)) {
         throw new Failure(ExitCode.FAILED, "Nothing was imported: the input ended before 'done'.");

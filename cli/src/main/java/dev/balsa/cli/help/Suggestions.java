@@ -23,6 +23,8 @@ final class Suggestions {
           "del",
           "rm",
           "del",
+          "set",
+          "put",
           "health",
           "status",
           "members",

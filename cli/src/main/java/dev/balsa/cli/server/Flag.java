@@ -36,7 +36,7 @@ enum Flag {
       CLUSTER,
       "",
       "",
-      "Make this the only member of the cluster, after quorum is permanently lost."),
+      "Make this the only member of the cluster, after quorum is permanently lost. Acts once."),
 
   DATA_DIR(GENERAL, "DIR", "", "The data directory (default: NAME.etcd)."),
   WAL_DIR(

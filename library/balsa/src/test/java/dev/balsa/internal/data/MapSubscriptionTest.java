@@ -15,6 +15,7 @@ import dev.balsa.recipes.Subscription;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +49,9 @@ class MapSubscriptionTest {
                 (proxy, method, arguments) -> {
                   if (method.getName().equals("requestTimeoutMillis")) {
                     return 1000;
+                  }
+                  if (method.getName().equals("stopped")) {
+                    return CompletableFuture.completedFuture(null);
                   }
                   if (!method.getName().equals("watch")) {
                     return RealThreads.INSTANCE;
