@@ -2,6 +2,7 @@ package dev.balsa.cli.output;
 
 import dev.balsa.server.ExitCode;
 import java.io.Console;
+import java.util.Objects;
 
 /** Asks the user to confirm an action that cannot be undone. */
 public final class Confirmation {
@@ -28,7 +29,7 @@ public final class Confirmation {
               + warning
               + " To confirm, run the command again with --yes.");
     }
-    return expected.equals(System.console().readLine("%n%s%n%s: ", warning, prompt));
+    return expected.equals(console().readLine("%n%s%n%s: ", warning, prompt));
   }
 
   /**
@@ -38,8 +39,12 @@ public final class Confirmation {
   public static boolean await(String prompt, String expected) {
     String line;
     do {
-      line = System.console().readLine("%s%n", prompt);
+      line = console().readLine("%s%n", prompt);
     } while (line != null && !line.strip().equalsIgnoreCase(expected));
     return line != null;
+  }
+
+  private static Console console() {
+    return Objects.requireNonNull(System.console());
   }
 }
