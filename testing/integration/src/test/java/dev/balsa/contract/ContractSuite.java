@@ -138,6 +138,11 @@ abstract class ContractSuite
   }
 
   @Override
+  public final TestConfiguration configuration() {
+    return configuration;
+  }
+
+  @Override
   public final Balsa first() {
     return instances.getFirst();
   }

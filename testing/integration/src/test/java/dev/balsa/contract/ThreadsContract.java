@@ -2,10 +2,12 @@ package dev.balsa.contract;
 
 import static dev.balsa.contract.Deployment.newName;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.CampaignOnly;
+import dev.balsa.testing.TestConfiguration;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +22,8 @@ import org.junit.jupiter.api.parallel.Resources;
 
 /** Pending asynchronous calls cost no threads. */
 interface ThreadsContract extends Deployment {
+  TestConfiguration configuration();
+
   /** Leaves out the fixed pool that reads tables, which blocking calls use too. */
   private static Set<Thread> threads() {
     return Thread.getAllStackTraces().keySet().stream()
@@ -77,6 +81,7 @@ interface ThreadsContract extends Deployment {
   @CampaignOnly
   @ResourceLock(Resources.GLOBAL)
   default void thousandsOfPendingCallsOfEachKindNeedNoThreads() throws Exception {
+    assumeFalse(configuration().tables(), "a snapshot every 4 KiB would mean thousands of them");
     for (var kind : kinds()) {
       assertFewThreads(5000, kind);
     }
