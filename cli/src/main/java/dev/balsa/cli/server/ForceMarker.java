@@ -4,7 +4,6 @@ import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.disk.StrictFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -47,7 +46,11 @@ final class ForceMarker {
   static void deleteIfFlagIsOff(Flags flags) {
     if (!flags.isOn(Flag.FORCE_NEW_CLUSTER)) {
       try {
-        Files.deleteIfExists(flags.memberDirectory().resolve(NAME));
+        if (StrictFiles.exists(flags.memberDirectory().resolve(NAME))) {
+          FileDisk disk = FileDisk.at(flags.memberDirectory());
+          disk.delete(NAME);
+          disk.sync();
+        }
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
