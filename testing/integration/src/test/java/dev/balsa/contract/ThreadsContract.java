@@ -2,7 +2,6 @@ package dev.balsa.contract;
 
 import static dev.balsa.contract.Deployment.newName;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.testing.Await;
@@ -81,9 +80,10 @@ interface ThreadsContract extends Deployment {
   @CampaignOnly
   @ResourceLock(Resources.GLOBAL)
   default void thousandsOfPendingCallsOfEachKindNeedNoThreads() throws Exception {
-    assumeFalse(configuration().tables(), "a snapshot every 4 KiB would mean thousands of them");
+    // Tiny tables sync a snapshot every 4 KiB, so that 100,000 calls would take many minutes.
+    int count = configuration().tables() ? 200 : 5000;
     for (var kind : kinds()) {
-      assertFewThreads(5000, kind);
+      assertFewThreads(count, kind);
     }
   }
 }
