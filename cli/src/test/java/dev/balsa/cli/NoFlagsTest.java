@@ -3,10 +3,19 @@ package dev.balsa.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
+import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.lab.nodefiles.Layout;
+import dev.balsa.server.Server;
+import dev.balsa.server.ServerConfig;
+import dev.balsa.server.config.ServerSettings;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Prerequisites;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class NoFlagsTest {
   @Test
-  void clientCommandsFindADefaultServerWithoutItsGateway(@TempDir Path directory) throws Exception {
+  void clientCommandsUseTheDefaultServerUnlessALabRuns(@TempDir Path directory) throws Exception {
     Process probe = new ProcessBuilder(isolated(List.of("true"))).start();
     Prerequisites.require(probe.waitFor() == 0, "iproute2 and permission to run 'unshare -rn'");
     ProcessBuilder builder =
@@ -31,7 +40,8 @@ class NoFlagsTest {
           .containsPattern("running Balsa \\S+, whose highest cluster level is 1")
           .containsPattern("the cluster is at level 1, and its ID is (?!0{16})[0-9a-f]{16}")
           .containsPattern("status: 0 .*\n127.0.0.1:2379 +\\S+ +leader ")
-          .containsPattern("explain: 0 .*127.0.0.1:2379\n +This member is the leader");
+          .containsPattern("explain: 0 .*127.0.0.1:2379\n +This member is the leader")
+          .contains("beside another cluster: 0 hello\n", "port 9001: 0 OK\n", "lab: 0 lab\n");
     } finally {
       session.descendants().forEach(ProcessHandle::destroyForcibly);
       session.destroyForcibly();
@@ -70,15 +80,42 @@ class NoFlagsTest {
         Await.until(
             "the server is ready",
             () -> !server.isAlive() || Files.readString(log).contains("ready to serve"));
+        HttpServer other = HttpServer.create(new InetSocketAddress("127.0.0.1", 9000), 0);
+        other.start();
         for (String command : List.of("put greeting hello", "get greeting", "status", "explain")) {
-          String[] words = command.split(" ", -1);
-          Run run = Run.client(words);
-          System.out.print(words[0] + ": " + run.code() + " " + run.out() + run.err());
+          print(command.split(" ", -1)[0], command);
         }
+        other.stop(0);
+        useLabPorts();
       } finally {
         server.destroyForcibly().waitFor();
         System.out.print(Files.readString(log));
       }
+    }
+
+    private static void useLabPorts() throws IOException, InterruptedException {
+      try (Server other = start(MemberConfig.at("127.0.0.1:7000"), "other", 9000)) {
+        other.awaitReady();
+        print("beside another cluster", "get greeting");
+      }
+      Layout lab = new Layout(Path.of("elsewhere"), 1, 8000);
+      try (Server node = start(lab.cluster(), "elsewhere", 9000);
+          ServerSocket paused = new ServerSocket(9001, 50, InetAddress.getLoopbackAddress())) {
+        node.awaitReady();
+        print("beside a lab and port " + paused.getLocalPort(), "put greeting lab");
+        print("lab", "get greeting --endpoints=127.0.0.1:9000");
+      }
+    }
+
+    private static Server start(MemberConfig cluster, String directory, int port) {
+      MemberConfig member = cluster.directory(Path.of(directory));
+      var address = new InetSocketAddress("127.0.0.1", port);
+      return Server.start(ServerConfig.of(member, 1, address, ServerSettings.DEFAULT));
+    }
+
+    private static void print(String label, String command) {
+      Run run = Run.client(command.split(" ", -1));
+      System.out.print(label + ": " + run.code() + " " + run.out() + run.err());
     }
   }
 }

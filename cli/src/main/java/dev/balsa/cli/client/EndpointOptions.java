@@ -2,6 +2,10 @@ package dev.balsa.cli.client;
 
 import dev.balsa.Member;
 import dev.balsa.cli.output.Failure;
+import dev.balsa.etcd.admin.MemberStatus;
+import dev.balsa.etcd.admin.MemberStatusRequest;
+import dev.balsa.etcd.admin.Membership;
+import dev.balsa.etcd.client.AdminRpc;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.ClientSettings;
 import dev.balsa.etcd.client.EtcdClient;
@@ -23,7 +27,11 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -79,10 +87,9 @@ public final class EndpointOptions {
     if (named.isEmpty() && variable == null) {
       Path directory = LabNodeArguments.chosenDirectory(null);
       Layout lab = DirectorySettings.read(directory).layout(directory);
-      List<InetSocketAddress> nodes = lab.nodes().stream().map(lab::client).toList();
-      return isListening(DEFAULT_SERVER) && nodes.stream().noneMatch(EndpointOptions::isListening)
-          ? List.of(DEFAULT_SERVER)
-          : nodes;
+      return isRunning(lab)
+          ? lab.nodes().stream().map(lab::client).toList()
+          : List.of(DEFAULT_SERVER);
     }
     return addresses(named.isEmpty() ? List.of(variable.split(",", -1)) : named, security);
   }
@@ -103,6 +110,34 @@ public final class EndpointOptions {
       addresses.add(new InetSocketAddress(address.host(), address.port()));
     }
     return addresses;
+  }
+
+  /** Other programs use the lab's ports too. A paused node must not delay the command. */
+  private boolean isRunning(Layout lab) {
+    List<Callable<Membership.Member>> requests =
+        lab.nodes().stream()
+            .filter(node -> isListening(lab.client(node)))
+            .<Callable<Membership.Member>>map(node -> () -> identify(lab, node))
+            .toList();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      return !requests.isEmpty() && threads.invokeAny(requests) != null;
+    } catch (ExecutionException noLabNode) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while looking for the lab's nodes", e);
+    }
+  }
+
+  /** Throws unless a member with the node's peer address responds. Sends no password. */
+  private Membership.Member identify(Layout lab, long node) {
+    try (EtcdClient client = new EtcdClient(lab.client(node), settings(timeout()))) {
+      MemberStatus status = client.call(AdminRpc.STATUS, MemberStatusRequest.getDefaultInstance());
+      return status.getMembers().getMembersList().stream()
+          .filter(member -> member.getAddress().equals(lab.address(node)))
+          .findAny()
+          .orElseThrow();
+    }
   }
 
   private static boolean isListening(InetSocketAddress address) {
