@@ -4,11 +4,19 @@ import static dev.balsa.cli.server.EtcdFixture.initialCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import dev.balsa.cli.Run;
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.ClientSettings;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.rpc.WatchCreateRequest;
+import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TlsRules;
+import dev.balsa.net.tls.TlsSockets;
 import dev.balsa.server.cluster.ClusterDescription;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.testing.Await;
@@ -16,16 +24,21 @@ import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -204,6 +217,74 @@ class TlsFlagsTest {
             now.minusSeconds(100_000));
     startWithPeerTls("--peer-crl-file=" + Files.writeString(directory.resolve("crl"), pem));
     assertThat(Stream.of("good", "revoked").filter(this::admits)).containsExactly("good");
+  }
+
+  private Path revoke(X509Certificate... certificates) throws IOException {
+    String pem =
+        authority.revoke(List.of(certificates), now.minusSeconds(60), now.plusSeconds(3600));
+    Path next = Files.writeString(directory.resolve("crl.next"), pem);
+    return Files.move(next, directory.resolve("crl"), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  @Test
+  void revocationEndsTheWatchOfThatClientOnly() throws Exception {
+    authority.write(directory.resolve("ca.crt"));
+    issue(authority, "server", "127.0.0.1");
+    issue(authority, "good", "127.0.0.1");
+    X509Certificate stolen = issue(authority, "stolen", "127.0.0.1").certificate();
+    a.start(
+        "--listen-client-urls=https://127.0.0.1:" + a.clientPort,
+        "--cert-file=" + directory.resolve("server.crt"),
+        "--key-file=" + directory.resolve("server.key"),
+        "--trusted-ca-file=" + directory.resolve("ca.crt"),
+        "--client-crl-file=" + revoke());
+    a.ready();
+    WatchRequest create =
+        WatchRequest.newBuilder()
+            .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")))
+            .build();
+    try (EtcdClient good = client("good");
+        EtcdClient revoked = client("stolen");
+        var kept = good.stream(Rpc.WATCH);
+        var ended = revoked.stream(Rpc.WATCH)) {
+      for (var watch : List.of(kept, ended)) {
+        watch.send(create);
+        assertThat(watch.next(Await.TIMEOUT).getCreated()).isTrue();
+      }
+      revoke(stolen);
+      assertThatThrownBy(() -> ended.next(Await.TIMEOUT)).isInstanceOf(ClientException.class);
+      kept.send(create);
+      assertThat(kept.next(Await.TIMEOUT).getCreated()).isTrue();
+    }
+  }
+
+  private EtcdClient client(String name) throws IOException {
+    SSLContext tls =
+        TlsSockets.context(
+            directory.resolve("ca.crt"),
+            directory.resolve(name + ".crt"),
+            directory.resolve(name + ".key"));
+    return new EtcdClient(
+        new InetSocketAddress("127.0.0.1", a.clientPort),
+        ClientSettings.DEFAULT.withConnectTimeout(Await.LONG_TIMEOUT).withTls(tls));
+  }
+
+  @Test
+  void revocationDisconnectsAPeerInBothDirections() throws Exception {
+    X509Certificate stolen = issue(authority, "stolen", "127.0.0.1").certificate();
+    a.peerScheme = "https";
+    b.peerScheme = "https";
+    startWithPeerTls(EtcdFixture.initialCluster(a, b), "--peer-crl-file=" + revoke());
+    b.start(
+        EtcdFixture.initialCluster(a, b),
+        "--peer-cert-file=" + directory.resolve("stolen.crt"),
+        "--peer-key-file=" + directory.resolve("stolen.key"),
+        "--peer-trusted-ca-file=" + directory.resolve("ca.crt"));
+    BooleanSupplier outbound = () -> a.member().transport().isConnected(2);
+    BooleanSupplier inbound = () -> b.member().transport().isConnected(1);
+    Await.until("both are connected", () -> outbound.getAsBoolean() && inbound.getAsBoolean());
+    revoke(stolen);
+    Await.until("neither is connected", () -> !outbound.getAsBoolean() && !inbound.getAsBoolean());
   }
 
   @Test

@@ -1,13 +1,19 @@
 package dev.balsa.net.tls;
 
 import dev.balsa.log.Daemons;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.SslHandler;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +26,8 @@ public final class Certificates implements AutoCloseable {
   /*
    * Files are replaced one at a time, so the certificate and key may briefly mismatch, and
    * operators make mistakes. In both cases the last working pair stays in use, and the next
-   * handshake rereads the files. Existing connections are unaffected, so certificate rotation fails
-   * no requests.
+   * handshake rereads the files. Only a revocation closes existing connections, so certificate
+   * rotation fails no requests.
    */
 
   /** Receives the results of reloads. Called on the thread that reads the files. */
@@ -57,12 +63,15 @@ public final class Certificates implements AutoCloseable {
   /** Default time that a handshake waits for the files to be read, in milliseconds. */
   public static final int DEFAULT_READ_TIMEOUT_MILLIS = 2_000;
 
+  private static final int REVOCATION_CHECK_SECONDS = 1;
+
   private final TlsSource source;
   private final @Nullable String name;
   private final Watcher watcher;
   private final int readTimeoutMillis;
   private final InstantSource clock;
   private final ExecutorService reader;
+  private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
 
   /** The latest reload that has timed out. Handshakes do not wait while it is incomplete. */
   private final AtomicReference<CompletableFuture<?>> overdue =
@@ -125,7 +134,36 @@ public final class Certificates implements AutoCloseable {
       InstantSource clock)
       throws CertificateFilesException {
     Loaded loaded = Loaded.from(source, name, clock);
-    return new Certificates(source, name, watcher, readTimeoutMillis, clock, loaded);
+    var certificates = new Certificates(source, name, watcher, readTimeoutMillis, clock, loaded);
+    certificates.scheduleRevocationCheck();
+    return certificates;
+  }
+
+  /** Closes a connection about a second after the remote side's certificate is revoked. */
+  public void closeWhenRevoked(Channel channel) {
+    if (revocationList() != null) {
+      connections.add(channel);
+      channel.closeFuture().addListener(closed -> connections.remove(channel));
+    }
+  }
+
+  private void scheduleRevocationCheck() {
+    if (revocationList() != null && !reader.isShutdown()) {
+      Daemons.after(REVOCATION_CHECK_SECONDS, TimeUnit.SECONDS)
+          .execute(() -> reloadThen(unused -> closeRevoked()));
+    }
+  }
+
+  /** Runs even if the list is unchanged, because a handshake may have begun with an older one. */
+  private void closeRevoked() {
+    scheduleRevocationCheck();
+    for (Channel channel : connections) {
+      ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
+      if (tls != null && current.isRevoked((SslHandler) tls.handler())) {
+        // Bypasses the later handlers, which would let open streams finish.
+        tls.close();
+      }
+    }
   }
 
   /** Returns the certificates in use. */

@@ -125,6 +125,12 @@ final class ChainVerifier extends X509ExtendedTrustManager {
     return cas.toArray(X509Certificate[]::new);
   }
 
+  boolean isRevoked(X509Certificate certificate) {
+    return revoked != null
+        && revoked.stream()
+            .anyMatch(list -> list.getRevokedCertificate(certificate.getSerialNumber()) != null);
+  }
+
   private static void checkHost(X509Certificate leaf, SSLParameters parameters, SSLSession session)
       throws CertificateException {
     String identification = parameters.getEndpointIdentificationAlgorithm();
@@ -185,14 +191,8 @@ final class ChainVerifier extends X509ExtendedTrustManager {
             firstFailure != null ? firstFailure : new CertPathBuilderException("unknown issuer");
         throw new CertificateException(cause.getMessage(), cause);
       }
-      if (revoked != null) {
-        for (X509Certificate each : presented) {
-          require(
-              revoked.stream()
-                  .allMatch(list -> list.getRevokedCertificate(each.getSerialNumber()) == null),
-              each,
-              "was revoked; issue a new one");
-        }
+      for (X509Certificate each : presented) {
+        require(!isRevoked(each), each, "was revoked; issue a new one");
       }
       checkAllowedNames(leaf, usage.equals(CLIENT_AUTH) ? "client" : "server");
     }

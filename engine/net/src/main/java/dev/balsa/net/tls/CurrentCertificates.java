@@ -17,6 +17,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
@@ -115,6 +116,17 @@ public final class CurrentCertificates {
     SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket();
     socket.setSSLParameters(parameters(context, true));
     return socket;
+  }
+
+  /** Returns whether the remote side has presented a certificate that is now revoked. */
+  boolean isRevoked(SslHandler tls) {
+    try {
+      return trust instanceof ChainVerifier verifier
+          && Stream.of(tls.engine().getSession().getPeerCertificates())
+              .anyMatch(each -> verifier.isRevoked((X509Certificate) each));
+    } catch (SSLPeerUnverifiedException nonePresented) {
+      return false;
+    }
   }
 
   /** Returns a copy that rejects every peer certificate with the given reason. */

@@ -126,6 +126,7 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
       connection.channel.pipeline().fireChannelActive();
       then.run();
     } else {
+      certificates.closeWhenRevoked(connection.channel);
       certificates.refresh(current ->
           connection.execute(() ->
               connection.later(() -> {
