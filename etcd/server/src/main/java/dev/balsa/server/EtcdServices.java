@@ -74,7 +74,7 @@ final class EtcdServices implements AutoCloseable {
     closers.add(gate::close);
     GrpcHealthService.addTo(methods, member.node());
     StoreReads reads = new StoreReads(member, store, readers);
-    new SnapshotService(store, reads).addTo(methods);
+    new SnapshotService(member, store, reads, settings).addTo(methods);
     KvService kv = new KvService(member, store, reads);
     kv.addTo(methods);
     new SessionService(member, store, settings, clientLimits.tracker()).addTo(methods);

@@ -33,6 +33,7 @@ class ConsistencyTest {
   enum Level {
     LOCAL,
     READ,
+    BACKUP,
     WRITE,
     LEADER
   }
@@ -112,6 +113,15 @@ class ConsistencyTest {
     }
   }
 
+  @Test
+  void memberThatCannotCatchUpWithItsLeaderSendsNoSnapshot() {
+    var timeouts = TestSettings.SERVER.timeouts().withHealthTimeoutMillis(10);
+    try (StaleMember stale = new StaleMember(true, timeouts).fallBehind(Cause.LAGGING_LEADER)) {
+      DirectCall call = stale.call("Maintenance/Snapshot", "root", List.of(""));
+      assertThat(response(stale, call, 1)).isEqualTo("error: etcdserver: request timed out");
+    }
+  }
+
   /** A {@link DirectCall} is not local. RoutesTest covers local clients, which need no login. */
   @Test
   void remoteDiagnosticsRequireLoginButNotRoot() {
@@ -180,7 +190,7 @@ class ConsistencyTest {
       } else {
         assertThat(response).containsPattern(row.current());
       }
-      if (lost || row.level() == Level.LOCAL || row.level() == Level.READ) {
+      if (lost || Set.of(Level.LOCAL, Level.READ, Level.BACKUP).contains(row.level())) {
         assertThat(stale.other.store().appliedIndex()).as("last write").isEqualTo(appliedIndex);
       }
     }
@@ -202,7 +212,7 @@ class ConsistencyTest {
       DirectCall second = stale.call(row.method(), row.user(), row.requests());
       String secondResponse = response(stale, row, second);
 
-      if (row.level() == Level.LOCAL) {
+      if (row.level() == Level.LOCAL || row.level() == Level.BACKUP) {
         assertThat(firstResponse).containsPattern(row.stale());
         assertThat(secondResponse).containsPattern(row.stale());
       } else {

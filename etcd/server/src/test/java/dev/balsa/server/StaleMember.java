@@ -83,6 +83,11 @@ final class StaleMember implements AutoCloseable {
 
   /** Starts a cluster with member 1 as the leader, and writes the old history. */
   StaleMember(boolean authEnabled) {
+    this(authEnabled, SETTINGS.timeouts());
+  }
+
+  StaleMember(boolean authEnabled, ServerSettings.Timeouts timeouts) {
+    ServerSettings settings = SETTINGS.withTimeouts(timeouts);
     cluster.start(3, AutoSteppedCluster.Kind.LOW_PRIORITY);
     cluster.elect(1);
     oldHistory(authEnabled);
@@ -104,7 +109,7 @@ final class StaleMember implements AutoCloseable {
             Bytes.utf8("/machine/"));
     WorkerPool encoders = new WorkerPool("stale-encoder", 3, limits.tracker(), () -> 0);
     services =
-        new EtcdServices(served, SETTINGS, workers, encoders, workers, limits, memory, List.of());
+        new EtcdServices(served, settings, workers, encoders, workers, limits, memory, List.of());
     member.node().availability().check();
     services.gate.start();
   }

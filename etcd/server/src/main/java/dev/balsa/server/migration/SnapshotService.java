@@ -1,5 +1,6 @@
 package dev.balsa.server.migration;
 
+import dev.balsa.core.HardState;
 import dev.balsa.etcd.rpc.HashKVRequest;
 import dev.balsa.etcd.rpc.HashKVResponse;
 import dev.balsa.etcd.rpc.HashRequest;
@@ -10,21 +11,30 @@ import dev.balsa.kv.history.History;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.table.BlockingGuard;
+import dev.balsa.log.Daemons;
+import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.encoding.LazyMessage;
+import dev.balsa.server.error.ApiError;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.server.rpc.StoreReads;
 import java.util.Iterator;
 
 /** The Maintenance methods that read this member's entire store. They do not require a leader. */
 public final class SnapshotService {
+  private final ServedMember member;
   private final StoreAccess store;
   private final StoreReads reads;
+  private final int catchUpMillisMax;
 
-  public SnapshotService(StoreAccess store, StoreReads reads) {
+  public SnapshotService(
+      ServedMember member, StoreAccess store, StoreReads reads, ServerSettings settings) {
+    this.member = member;
     this.store = store;
     this.reads = reads;
+    this.catchUpMillisMax = settings.timeouts().healthTimeoutMillis();
   }
 
   /** Adds Hash, HashKV and Snapshot. */
@@ -46,7 +56,20 @@ public final class SnapshotService {
     methods.add(
         "Maintenance/Snapshot",
         SnapshotRequest.getDefaultInstance(),
-        (call, request) -> reads.stream(call, true, (view, budget) -> snapshot(call, view)));
+        (call, request) ->
+            // A stream has no timeout, and an applier that hangs expires no read.
+            call.whenComplete(
+                Daemons.orTimeout(store.caughtUp(call), catchUpMillisMax),
+                (done, failure) -> send(call, /* hasCaughtUp= */ failure == null)));
+  }
+
+  /** A member without a leader sends what it has, because a recovery may need exactly that. */
+  private void send(Call call, boolean hasCaughtUp) {
+    if (hasCaughtUp || member.node().coreStatus().leader() == HardState.NONE) {
+      call.run(() -> reads.stream(call, true, (view, budget) -> snapshot(call, view)));
+    } else {
+      call.respond(ApiError.timedOut());
+    }
   }
 
   /**
