@@ -156,11 +156,23 @@ final class NewMemberArguments {
     }
   }
 
-  /** Creates the member's directory from the readable part of a data directory or backup. */
-  Salvage salvage(Path source, RestoreRequest request, boolean force) throws IOException {
+  /**
+   * Creates the member's directory from the readable part of a data directory or backup.
+   *
+   * @param allowsNoAuth whether to proceed if {@link Salvage#mayHaveLostAuthentication}
+   */
+  Salvage salvage(Path source, RestoreRequest request, boolean force, boolean allowsNoAuth)
+      throws IOException {
     TableSettings tables = StoreMemory.ofServer(Runtime.getRuntime().maxMemory()).tableSettings();
     try (ImportDirectory target = new ImportDirectory(memberDirectory())) {
       Salvage salvage = Salvage.read(DirectoryLayout.find(source), target, tables);
+      if (salvage.mayHaveLostAuthentication() && !allowsNoAuth) {
+        throw new IllegalArgumentException(
+            "the damage may have lost the users, so the new cluster would admit every client."
+                + " Nothing was restored. If the former cluster had no authentication, add"
+                + " --allow-no-auth. Otherwise, add it too, but keep clients away until you have"
+                + " enabled authentication again; see docs/server/backup.md");
+      }
       create(new NewCluster.Salvaged(target, salvage, request), force);
       return salvage;
     } catch (CorruptLogException e) {

@@ -83,6 +83,11 @@ public final class RestoreCommand implements Callable<Integer> {
   private boolean salvages;
 
   @Option(
+      names = "--allow-no-auth",
+      description = "Salvage even if the damage may have disabled authentication.")
+  private boolean allowsNoAuth;
+
+  @Option(
       names = "--force",
       description = "Restore even if the cluster that was backed up is still running.")
   private boolean force;
@@ -119,7 +124,7 @@ public final class RestoreCommand implements Callable<Integer> {
             "--salvage requires a data directory or a directory from 'balsa backup', and cannot "
                 + "be combined with --to-index");
       }
-      Salvage salvage = target.salvage(source, request, force);
+      Salvage salvage = target.salvage(source, request, force, allowsNoAuth);
       SalvageReport report = new SalvageReport(salvage, target.directory());
       summary = report.text();
       report.addTo(result);

@@ -39,8 +39,10 @@ final class SalvageReport {
     } else {
       summary.add("The salvage is UNVERIFIED, because " + salvage.doubt() + ".");
       summary.add(restored + ". Any key may be missing, stale, deleted or uncommitted.");
-      summary.add(
-          "Leases, users, roles and state machines may be lost, and AUTHENTICATION MAY BE DISABLED.");
+      summary.add("Leases, users, roles and state machines may be lost.");
+    }
+    if (salvage.mayHaveLostAuthentication()) {
+      summary.add("AUTHENTICATION IS DISABLED, although the former cluster may have had it.");
     }
     if (salvage.stopReason() != null) {
       summary.add(

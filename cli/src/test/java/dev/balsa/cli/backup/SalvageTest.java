@@ -11,6 +11,11 @@ import dev.balsa.core.ClusterLevel;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.settings.StoreMemory;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.requests.AuthRequest;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.Request;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
@@ -61,15 +66,64 @@ class SalvageTest {
     }
   }
 
-  private Run salvage(String source, String flag) {
-    return Run.of(
-        "restore",
-        directory.resolve(source).toString(),
-        "--salvage",
-        "--data-dir=" + directory.resolve("new"),
-        "--id=1",
-        "--members=1=" + cluster.member(1).address(),
-        flag);
+  private Run salvage(String source, String... flags) {
+    List<String> line = new ArrayList<>(List.of("restore", directory.resolve(source).toString()));
+    line.addAll(List.of("--salvage", "--data-dir=" + directory.resolve("new"), "--id=1"));
+    line.add("--members=1=" + cluster.member(1).address());
+    line.addAll(List.of(flags));
+    return Run.of(line.toArray(String[]::new));
+  }
+
+  private Run salvageWithoutAuthentication(String source, String flag) {
+    Run refused = salvage(source, flag);
+    assertThat(refused.code()).as(refused.out()).isEqualTo(2);
+    assertThat(refused.err()).contains("--allow-no-auth");
+    assertThat(directory.resolve("new")).doesNotExist();
+    return salvage(source, flag, "--allow-no-auth");
+  }
+
+  private static void enableAuthentication(EmbeddedMember member) throws Exception {
+    propose(member, new AuthRequest.UserAdd("root", Bytes.EMPTY, true));
+    propose(member, new AuthRequest.UserGrantRole("root", "root"));
+    propose(member, new AuthRequest.Enable());
+  }
+
+  private static void propose(EmbeddedMember member, Request request) throws Exception {
+    member.raftNode().propose(Commands.encode(request, StoreLimits.DEFAULT)).get();
+  }
+
+  @Test
+  void needsNoConsentIfAuthenticationSurvives() throws Exception {
+    try (EmbeddedMember former = cluster.directory(directory.resolve("data")).start(1)) {
+      enableAuthentication(former);
+      former.map("names", String.class).put("kept", "THIRD");
+      former.backUp(directory.resolve("later"));
+    }
+    damage("later", ".segment", "THIRD");
+    assertThat(salvage("later", "--force").out())
+        .startsWith("The salvage is UNVERIFIED")
+        .doesNotContain("AUTHENTICATION");
+    try (EmbeddedMember restored = cluster.directory(directory.resolve("new")).start(1)) {
+      assertThat(restored.map("names", String.class).get("kept")).isEqualTo("SECOND");
+      assertThat(restored.store().view().auth().enabled()).isTrue();
+    }
+  }
+
+  @Test
+  void verifiedSalvageThatStopsBeforeAuthenticationIsEnabledNeedsConsent() throws Exception {
+    try (EmbeddedMember former = cluster.directory(directory.resolve("data")).start(1)) {
+      Bytes key = Bytes.utf8("large");
+      propose(former, PutRequest.of(key, Bytes.utf8("THIRD" + "x".repeat(5000))));
+      long index = former.raftNode().takeSnapshot().get();
+      Await.until("a snapshot", () -> former.raftNode().status().snapshotIndex() >= index);
+      propose(former, new PutRequest(key, Bytes.EMPTY, 0, false, /* ignoreValue= */ true, false));
+      enableAuthentication(former);
+      former.backUp(directory.resolve("later"));
+    }
+    damage("later", ".state", "THIRD");
+    assertThat(salvageWithoutAuthentication("later", "--force").out())
+        .startsWith("The salvage is verified, but INCOMPLETE")
+        .contains("AUTHENTICATION IS DISABLED", "were not applied");
   }
 
   private static JsonNode json(Run run) {
@@ -122,7 +176,7 @@ class SalvageTest {
   @Test
   void stopsAtCorruptEntryAndSaysSo() throws IOException {
     damage("backup", ".segment", "FIRST");
-    assertThat(salvage("backup", "--force").out())
+    assertThat(salvageWithoutAuthentication("backup", "--force").out())
         .startsWith("The salvage is UNVERIFIED, because the log is damaged")
         .contains("Any key may be missing");
     assertThat(directory.resolve("new/salvage-report.txt"))
@@ -162,11 +216,11 @@ class SalvageTest {
       }
     }
     damage("backup", ".segment", "outdated");
-    Run run = salvage("backup", "--force");
+    Run run = salvageWithoutAuthentication("backup", "--force");
     assertThat(run.code()).as(run.err()).isEqualTo(17);
     assertThat(run.out())
         .startsWith("The salvage is UNVERIFIED")
-        .contains("AUTHENTICATION MAY BE DISABLED", "were not applied");
+        .contains("AUTHENTICATION IS DISABLED", "were not applied");
     try (EmbeddedMember restored = cluster.directory(directory.resolve("new")).start(1)) {
       assertThat(restored.map("names", String.class).get("kept")).isEqualTo("intact");
     }
@@ -175,7 +229,7 @@ class SalvageTest {
   @Test
   void lossOfTheListIsUnverified() throws IOException {
     damage("backup", ".files", "BALSALST");
-    JsonNode result = json(salvage("backup", "--json"));
+    JsonNode result = json(salvageWithoutAuthentication("backup", "--json"));
     assertThat(result.get("verified").asBoolean()).isFalse();
     assertThat(result.get("complete").asBoolean()).isFalse();
     assertThat(result.get("keys").asLong()).isPositive();
@@ -251,6 +305,7 @@ class SalvageTest {
     System.arraycopy(earlier, lostFrom, bytes, lostFrom, bytes.length - lostFrom);
     Files.write(segment, bytes);
     assertThat(LogScanner.of(data).verify().isIntact()).isTrue();
-    assertThat(salvage("data", "--force").out()).startsWith("The salvage is UNVERIFIED");
+    assertThat(salvageWithoutAuthentication("data", "--force").out())
+        .startsWith("The salvage is UNVERIFIED");
   }
 }

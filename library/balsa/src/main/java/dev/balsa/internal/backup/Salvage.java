@@ -77,6 +77,11 @@ public record Salvage(
     return isVerified() && losses.isEmpty() && stopReason == null;
   }
 
+  /** Returns whether authentication is disabled, although a lost part may have enabled it. */
+  public boolean mayHaveLostAuthentication() {
+    return !store.view().auth().enabled() && (!isVerified() || stopReason != null);
+  }
+
   /**
    * Reads a backup or the directory of a stopped member, without modifying it.
    *
