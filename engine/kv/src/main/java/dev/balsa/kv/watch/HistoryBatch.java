@@ -5,6 +5,7 @@ import dev.balsa.kv.history.ChangeCursor;
 import dev.balsa.kv.history.History;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.table.BlockingGuard;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,6 +27,18 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
 
   /** The work of a skip, in changes read. */
   private static final int SKIP_WORK = 8;
+
+  /** How many batches' worth of changes a replay may read to fill one. */
+  private static final int REPLAY_WORK = 100;
+
+  /** The position of a batch among the changes that are older than their watcher. */
+  enum Replay {
+    /** The batch starts after them. */
+    NONE,
+    /** The watcher has not been sent any events. */
+    START,
+    REST
+  }
 
   /** The values that a reader needs. Others may be missing. */
   enum Values {
@@ -61,11 +74,16 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
   /**
    * The changes from sub-revision {@code offset} of {@code first} through {@code last}.
    *
-   * @param startsReplay whether {@code first} is older than the watcher that reads it, and that
-   *     watcher has not been sent any events
+   * @param batchBytes the size at which the batch is complete
    */
   record Query(
-      History history, Filter filter, long first, int offset, long last, boolean startsReplay) {}
+      History history,
+      Filter filter,
+      long first,
+      int offset,
+      long last,
+      Replay replay,
+      long batchBytes) {}
 
   HistoryBatch {
     changes = Collections.unmodifiableList(changes);
@@ -77,14 +95,34 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
 
   /** Reads until the end of the query, or until a limit is reached. May block. */
   static HistoryBatch read(Query query, WatchLimits limits) {
-    HistoryBatch found = scan(query, limits, query.startsReplay);
+    HistoryBatch found = scan(query, limits, query.replay == Replay.START);
+    if (query.replay != Replay.NONE && !found.isPartial() && found.lastRevision < query.last) {
+      found = found.endingWithoutEvent();
+    }
     return new HistoryBatch(
         query.filter.values.load(query.history, found.changes), found.lastRevision, found.offset);
   }
 
   /**
+   * Shortens the batch to its last revision without a matching change, if a match precedes that.
+   * Some programs take the event with the header's revision for the end of a replay.
+   */
+  private HistoryBatch endingWithoutEvent() {
+    long revision = lastRevision;
+    for (int count = changes.size(); count > 0; count--) {
+      long latest = changes.get(count - 1).revision();
+      if (latest < revision) {
+        return new HistoryBatch(changes.subList(0, count), revision, 0);
+      }
+      revision = latest - 1;
+    }
+    return this;
+  }
+
+  /**
    * Some programs expect a whole replay in one message, so its first batch may be large. If that is
-   * not enough, a large batch would only hold more memory while its client reads.
+   * not enough, a large batch would only hold more memory while its client reads. A full batch ends
+   * only before another match, so that the last message of a replay has its last revision.
    */
   private static HistoryBatch scan(Query query, WatchLimits limits, boolean isLarge) {
     ChangeCursor all = query.history.from(query.first, query.offset);
@@ -93,7 +131,10 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
     long revision = query.first;
     int ofEarlierRevisions = 0;
     long bytes = 0;
-    long bytesMax = (isLarge ? 4 : 2) * limits.batchBytesMax();
+    long bytesMax = isLarge ? 4 * query.batchBytes : 2 * limits.batchBytesMax();
+    int changesMax = limits.batchChangesMax();
+    int workMax = query.replay == Replay.NONE ? changesMax : REPLAY_WORK * changesMax;
+    boolean isFull = false;
     int work = 0;
     int nextSkip = 0;
     for (Change change = all.next(); change != null; change = all.next()) {
@@ -103,24 +144,29 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
         if (query.offset > 0) {
           return new HistoryBatch(changes, query.first, 0);
         }
-        if (revision > query.last
-            || (!isLarge && bytes >= limits.batchBytesMax())
-            || work >= limits.batchChangesMax()) {
+        isFull = (!isLarge && bytes >= query.batchBytes) || changes.size() >= changesMax;
+        if (revision > query.last || work >= workMax) {
           return new HistoryBatch(changes, Math.min(query.last, revision - 1), 0);
         }
       }
       boolean wanted = filter.acceptsType(change) && filter.keys.contains(change.key());
       long size = wanted ? sizeBytes(change) : 0;
-      boolean overflows = wanted && bytes > 0 && bytes + size > bytesMax;
+      boolean overflows =
+          wanted
+              && (isFull
+                  || (bytes > 0 && bytes + size > bytesMax)
+                  || changes.size() >= 2 * changesMax);
       if (overflows && isLarge) {
         return scan(query, limits, false);
       }
-      if (overflows || work >= 2 * limits.batchChangesMax()) {
+      if (overflows || work >= workMax + changesMax) {
         return revision == query.first
             ? new HistoryBatch(changes, revision, change.sub())
             : new HistoryBatch(changes.subList(0, ofEarlierRevisions), revision - 1, 0);
       }
-      work++;
+      if (work++ >= 2 * changesMax) {
+        BlockingGuard.check();
+      }
       if (wanted) {
         changes.add(change);
         bytes += size;

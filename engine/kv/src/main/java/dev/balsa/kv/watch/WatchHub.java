@@ -8,6 +8,7 @@ import dev.balsa.kv.history.History;
 import dev.balsa.kv.watch.CompactedHistories.Retained;
 import dev.balsa.kv.watch.HistoryBatch.Filter;
 import dev.balsa.kv.watch.HistoryBatch.Query;
+import dev.balsa.kv.watch.HistoryBatch.Replay;
 import dev.balsa.kv.watch.WatchRequest.Option;
 import dev.balsa.kv.watch.Watcher.State;
 import dev.balsa.log.statefiles.DeletedFileException;
@@ -34,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * compacted.
  *
  * <p>A turn never reads the disk. A watcher whose events are not in memory becomes unsynced, and
- * only its stream waits while a reader thread loads the next batch.
+ * only its stream waits while a reader thread loads the next batch. Such a thread also collects a
+ * batch of past events that are scattered among many other changes.
  *
  * <p>The owner runs the following after each new view, after each call to a stream, when it is
  * woken, and at {@link #deadlineMillis()}:
@@ -52,6 +54,9 @@ public final class WatchHub {
   private static final int MARK_WORK = 16;
 
   private static final int NOTIFICATIONS_PER_TURN = 16;
+
+  /** The number of sizes that a batch can have. Watchers share a read only if theirs are equal. */
+  private static final int BATCH_SIZES = 16;
 
   /**
    * The dispatched changes whose synced watchers have not all been marked.
@@ -255,7 +260,8 @@ public final class WatchHub {
       return;
     }
     long first = dispatched + 1;
-    Query query = query(Filter.ALL, first, 0, view.revision(), 0, /* startsReplay= */ false);
+    Query query =
+        query(Filter.ALL, first, 0, view.revision(), 0, Replay.NONE, limits.batchBytesMax());
     if (query == null) {
       dispatched = compacted.startAfter(first, view.compactRevision()) - 1;
       marking = new Marking(null, first);
@@ -314,15 +320,16 @@ public final class WatchHub {
       int offset,
       long last,
       long compactRevisionMin,
-      boolean startsReplay) {
+      Replay replay,
+      long batchBytes) {
     Retained old = compacted.find(first, compactRevisionMin);
     if (old != null) {
-      return new Query(
-          old.history(), filter, first, offset, Math.min(last, old.revision()), startsReplay);
+      long end = Math.min(last, old.revision());
+      return new Query(old.history(), filter, first, offset, end, replay, batchBytes);
     }
     return first < view.compactRevision()
         ? null
-        : new Query(view.history(), filter, first, offset, last, startsReplay);
+        : new Query(view.history(), filter, first, offset, last, replay, batchBytes);
   }
 
   private void offer(Watcher watcher, List<Change> ofItsKeys, History history) {
@@ -374,7 +381,14 @@ public final class WatchHub {
   private void markNextPart(Part last, long first) {
     if (last.batch.isPartial()) {
       Query rest =
-          new Query(last.history, Filter.ALL, dispatched, last.batch.offset(), dispatched, false);
+          new Query(
+              last.history,
+              Filter.ALL,
+              dispatched,
+              last.batch.offset(),
+              dispatched,
+              Replay.NONE,
+              limits.batchBytesMax());
       readChanges(rest, first, batch -> startMarking(new Part(last.history, batch), first));
     } else {
       marking = null;
@@ -401,6 +415,7 @@ public final class WatchHub {
 
   private void catchUp(Watcher watcher) {
     WatchStream stream = watcher.stream;
+    long size = Math.max(1, Math.round(BATCH_SIZES * stream.sink.spareMemory()));
     Query query =
         query(
             watcher.filter,
@@ -408,7 +423,8 @@ public final class WatchHub {
             watcher.offset,
             readableRevision(watcher),
             watcher.compactRevision,
-            !watcher.hasEvents && watcher.next <= watcher.createRevision);
+            watcher.replay(),
+            Math.ceilDiv(limits.batchBytesMax() * size, BATCH_SIZES));
     if (query == null) {
       remove(watcher);
       stream.sink.send(

@@ -6,10 +6,12 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 /**
  * The limits of a {@link WatchHub}. A batch ends with the revision in which it reaches a limit. A
  * revision that exceeds twice a limit is read in parts. The first batch of a watcher that starts in
- * the past ignores {@code batchBytesMax} if it then has at most four times that size.
+ * the past ignores {@code batchBytesMax} if it then holds the whole past in at most four times that
+ * size. Both sizes shrink with the {@linkplain WatchSink#spareMemory spare memory} of the sink.
  *
  * @param batchBytesMax the total size of changes at which a batch is complete; 1 to 2^30
- * @param batchChangesMax the number of changes read at which a batch is complete; 1 to 2^20
+ * @param batchChangesMax the number of changes read at which a batch is complete; 1 to 2^20. Of a
+ *     watcher's past, it counts the matching changes, and 100 times as many may be read
  * @param progressIntervalMillis the idle time after which a watcher with {@link
  *     WatchRequest.Option#PROGRESS_NOTIFY} is notified; at least 1
  * @param compactedMillis how long compacted changes are retained for lagging watchers; not negative

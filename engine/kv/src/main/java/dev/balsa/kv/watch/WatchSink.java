@@ -27,6 +27,14 @@ public interface WatchSink {
   }
 
   /**
+   * Returns how much memory the sink has to spare, from 0 for none to 1 for plenty. The batches of
+   * a watcher that catches up shrink in proportion, down to a sixteenth.
+   */
+  default double spareMemory() {
+    return 1;
+  }
+
+  /**
    * Returns whether the sink accepts a large revision in {@linkplain WatchResponse.Events#partial
    * parts}. Otherwise the stream collects them, which takes memory in proportion to the revision.
    */

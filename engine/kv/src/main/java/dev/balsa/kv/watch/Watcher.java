@@ -2,6 +2,7 @@ package dev.balsa.kv.watch;
 
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.history.Change;
+import dev.balsa.kv.watch.HistoryBatch.Replay;
 import dev.balsa.kv.watch.HistoryBatch.Values;
 import dev.balsa.kv.watch.WatchRequest.Option;
 import java.util.List;
@@ -78,6 +79,13 @@ final class Watcher {
     return filter.puts() && filter.deletions()
         ? changes
         : changes.stream().filter(filter::acceptsType).toList();
+  }
+
+  Replay replay() {
+    if (next > createRevision) {
+      return Replay.NONE;
+    }
+    return hasEvents ? Replay.REST : Replay.START;
   }
 
   WatchResponse.Events events(long revision, List<Change> changes, boolean partial) {

@@ -77,7 +77,13 @@ class BoundedTurnsTest {
     putMany();
     greedy.watch(key("k12000"), 1);
     other.watch(new KeyRange(Bytes.utf8("k12999"), null), 1);
-    assertThat(turnsUntil(() -> !hub.hasWork())).isLessThan(MANY / 10);
+    int reads = 0;
+    for (turnsUntil(() -> !hub.hasWork()); !member.reads.isEmpty(); reads++) {
+      member.reads.removeFirst().run();
+      turnsUntil(() -> !hub.hasWork());
+    }
+    // A turn leaves a long search to a reader, which would need three batches for all changes.
+    assertThat(reads).isBetween(1, 4);
     assertThat(greedy.changes()).extracting(each -> each.key().utf8()).containsExactly("k12000");
     assertThat(other.changes()).extracting(each -> each.key().utf8()).containsExactly("k12999");
   }

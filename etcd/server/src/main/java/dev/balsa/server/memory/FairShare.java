@@ -27,6 +27,15 @@ record FairShare(long capacity) {
     return all.of(Use.STATE) + 2 * headroom();
   }
 
+  /**
+   * Returns 1 while a lone client's buffers take at most half of its share, and falls to 0 at three
+   * quarters. The rest is left for the buffers that cannot be made smaller.
+   */
+  double spare(Usage client, Usage all, long limit) {
+    long room = limit - all.total() - client.buffers();
+    return Math.clamp(4.0 * room / capacity - 1, 0, 1);
+  }
+
   /** State is never returned voluntarily, so it must leave room for requests and responses. */
   private long stateFree(Usage all) {
     return capacity / 2 - all.of(Use.STATE);

@@ -66,6 +66,14 @@ public final class MemoryAccount {
     return budget.reservationBytesMax();
   }
 
+  /**
+   * Returns how much memory the client has to spare for buffers whose size the server may choose,
+   * from 0 for none to 1 for plenty.
+   */
+  public double spare() {
+    return budget.spare(client);
+  }
+
   /** Records that bytes were read from the socket or written to it. */
   public void transferred(long bytes) {
     transferred.addAndGet(bytes);

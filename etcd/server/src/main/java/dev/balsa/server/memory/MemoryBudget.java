@@ -112,6 +112,10 @@ public final class MemoryBudget {
     return all.of(use);
   }
 
+  synchronized double spare(ClientMemory client) {
+    return share.spare(client.usage, all, limit);
+  }
+
   boolean resize(Reservation reservation, long bytes, @Nullable Runnable granted) {
     MemoryAccount account = reservation.account;
     boolean done;

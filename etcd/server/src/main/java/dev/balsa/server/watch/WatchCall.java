@@ -199,6 +199,11 @@ final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest
   }
 
   @Override
+  public double spareMemory() {
+    return call.memory().spare();
+  }
+
+  @Override
   public boolean acceptsParts() {
     return true;
   }

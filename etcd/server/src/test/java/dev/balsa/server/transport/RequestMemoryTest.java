@@ -17,6 +17,7 @@ import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
 import dev.balsa.etcd.rpc.LeaseTimeToLiveRequest;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.kv.responses.PairList;
+import dev.balsa.server.EtcdCalls;
 import dev.balsa.server.GrpcTestServer;
 import dev.balsa.server.RawHttp;
 import dev.balsa.server.TestServer;
@@ -174,6 +175,23 @@ class RequestMemoryTest {
         passUntilTick(100_000_000);
       }
       assertThatIOException().isThrownBy(() -> stalled.await(frame -> false));
+    }
+  }
+
+  @Test
+  void replayArrivesInSmallerMessagesWhileItsClientHoldsMuch() throws IOException {
+    try (EtcdCalls client = new EtcdCalls(served.address());
+        RawHttp2 stalled = connect()) {
+      var replay = EtcdCalls.prefix("replayed/").setStartRevision(client.put("b", "", 0));
+      for (int i = 0; i < 20; i++) {
+        client.put("replayed/" + i, "x".repeat(20_000), 0);
+      }
+      assertThat(EtcdCalls.next(client.watch(replay)).getEventsCount()).isEqualTo(20);
+
+      stalled.open(1, "KV/Put");
+      stalled.data(1, RawHttp2.prefixed(GrpcTestServer.putRequest("a", 700_000)), 0, 100);
+      stalled.await(RequestMemoryTest::opensWindow);
+      assertThat(EtcdCalls.next(client.watch(replay)).getEventsCount()).isLessThan(20);
     }
   }
 
