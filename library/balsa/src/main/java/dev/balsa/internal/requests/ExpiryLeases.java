@@ -37,6 +37,9 @@ public final class ExpiryLeases {
   /** The keys of a lease are deleted in one write, so their number must be moderate. */
   private static final int USES_MAX = 10_000;
 
+  /** For each put of a user other than root, etcd checks the permission for all keys of the lease. */
+  private static final int ETCD_USES_MAX = 500;
+
   /** A lease that several writes share. */
   public static final class Timer {
     /** The lower half of the IDs belongs to {@link ContentionBackoff}. */
@@ -47,6 +50,7 @@ public final class ExpiryLeases {
     private final long sentNanos;
     private final long sentWallMillis;
     private final CompletableFuture<Long> granted;
+    private final CompletableFuture<Boolean> isOnBalsa;
     private int uses;
 
     /** Whether a write has been rejected after the time of every user had elapsed. */
@@ -57,6 +61,7 @@ public final class ExpiryLeases {
       this.seconds = seconds;
       this.sentNanos = requests.threads().nanos();
       this.sentWallMillis = requests.threads().wallMillis();
+      this.isOnBalsa = requests.backend().hasExtendedTransactions().exceptionally(failure -> false);
       var grant = requests.write(new LeaseGrantRequest(id, seconds), LeaseGrantResponse.class);
       this.granted = grant.as(LeaseGrantResponse::id).send().exceptionally(Timer::notDone);
     }
@@ -77,6 +82,10 @@ public final class ExpiryLeases {
           ? new RejectedException(
               Reason.UNAVAILABLE, "cannot get a lease; it is safe to retry", failure)
           : failure;
+    }
+
+    private boolean isFull() {
+      return uses >= (isOnBalsa.getNow(false) ? USES_MAX : ETCD_USES_MAX);
     }
 
     /** Allows for 1% of drift, and for a suspension, which only the wall clock may count. */
@@ -172,7 +181,7 @@ public final class ExpiryLeases {
     long earliest = elapsedNanos + ttlNanos;
     long latest = earliest + 2 * marginNanos + SECOND_NANOS / 2;
     var candidates = byEnd.subMap(earliest, true, latest, true).values();
-    candidates.removeIf(each -> each.uses >= USES_MAX || each.granted.isCompletedExceptionally());
+    candidates.removeIf(each -> each.isFull() || each.granted.isCompletedExceptionally());
     for (Timer timer : candidates) {
       // A restore restarts a lease with its full duration, so that must not be much longer either.
       if (timer.guaranteedNanos(nowNanos, wallMillis) >= ttlNanos

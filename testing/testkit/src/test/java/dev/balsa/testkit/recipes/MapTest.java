@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests of time to live, listeners and the near cache. */
 @BalsaTest
@@ -106,6 +108,20 @@ class MapTest {
     }
     assertThat(((EmbeddedMember) cluster.member(member)).store().view().leases().size())
         .isEqualTo(1);
+  }
+
+  /** etcd checks every key of a lease on each put, so its leases must stay small. */
+  @ParameterizedTest
+  @CsvSource({"false, 1", "true, 2"})
+  void leaseHasFewerKeysOnEtcd(boolean isEtcd, int leases, TestCluster cluster) {
+    var map = (isEtcd ? cluster.etcdClient() : cluster.client()).map("m", Integer.class);
+    map.put("first", 0, ofMinutes(600));
+    for (int i = 0; i < 500; i++) {
+      var unused = map.putAsync("k" + i % 10, i, ofMinutes(600));
+    }
+    map.put("k9", 0, ofMinutes(600));
+    assertThat(((EmbeddedMember) cluster.member(cluster.leader())).store().view().leases().size())
+        .isEqualTo(leases);
   }
 
   @Test
