@@ -19,7 +19,7 @@ public record RepairStatus(Phase phase, String problem, boolean isStalled) {
     /** No reachable member can provide the data, or it does not fit. */
     WAITING_FOR_COPY(
         "is waiting for a member that has an intact copy, or for disk space to transfer it. If there is"
-            + " no copy, see docs/server/repair.md"),
+            + " no copy, restore a backup or salvage the data; see docs/server/backup.md"),
     /** The cluster has no other member. */
     NO_OTHER_MEMBER(
         "has no other member with a copy. Restore a backup or salvage the data; see docs/server/backup.md");

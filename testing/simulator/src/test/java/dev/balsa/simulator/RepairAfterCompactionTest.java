@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.CompactionRequest;
+import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.TxnRequest;
@@ -12,6 +13,7 @@ import dev.balsa.log.statefiles.ListedFile;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.simulator.disk.FileCorruption;
 import dev.balsa.simulator.disk.SeededRandom;
+import dev.balsa.simulator.faults.LostValues;
 import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.simulator.plan.LeadershipPlan;
@@ -25,13 +27,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks that two damaged members repair each other after a compaction that both have applied,
- * although only one of them has taken a snapshot and cleaned its tables since.
+ * although only one of them has taken a snapshot and cleaned its tables since; and what
+ * happens if that has discarded a value which the other needs.
  */
 @FaultsTest
 class RepairAfterCompactionTest {
   private static final long CLEANED = 1;
   private static final long UNCLEANED = 2;
   private static final int REPAIR_TIMEOUTS = 300;
+  private static final Bytes PREFIX = Bytes.utf8("key");
+  private static final TxnRequest NEEDS_ALL_VALUES =
+      new TxnRequest(
+          List.of(),
+          List.of(RangeRequest.prefix(PREFIX), PutRequest.of(PREFIX, PREFIX)),
+          List.of());
 
   static LongStream seeds() {
     return LongStream.iterate(1, seed -> seed + 1)
@@ -48,6 +57,39 @@ class RepairAfterCompactionTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void blockedCommandIsApplied(long seed) {
+    Scenario story = damagedAfterCompaction(seed, /* overwrites= */ false);
+    assertThat(lostValues(story).exist()).isFalse();
+    var _ = story.request(story.leader(), NEEDS_ALL_VALUES);
+    story.run(REPAIR_TIMEOUTS);
+
+    for (long member : List.of(CLEANED, UNCLEANED)) {
+      assertThat(story.process(member).node().status().repair()).isNull();
+      assertThat(story.read(member, "key")).isEqualTo("key");
+    }
+    story.cutPowerOfAll();
+    story.finish();
+  }
+
+  /** The restart replays a command that needs values which the other member has discarded. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void lostValuesAreReportedAndTheRestIsSalvaged(long seed) {
+    Scenario story = damagedAfterCompaction(seed, /* overwrites= */ true);
+    story.kill(UNCLEANED);
+    story.start(UNCLEANED);
+    story.run(REPAIR_TIMEOUTS);
+
+    assertThat(lostValues(story).exist()).isTrue();
+    lostValues(story).checkOutcome();
+    assertThat(story.process(UNCLEANED).node().status().repair().text())
+        .contains("changes-", "restore a backup or salvage the data", "applies no entries");
+  }
+
+  private static LostValues lostValues(Scenario story) {
+    return new LostValues(story.world(), story.world().machines());
+  }
+
+  private static Scenario damagedAfterCompaction(long seed, boolean overwrites) {
     SeededRandom random = new SeededRandom(seed);
     Scenario story = Scenario.of(plan(seed));
     long leader = story.leader();
@@ -56,6 +98,11 @@ class RepairAfterCompactionTest {
     }
     story.settle(List.of(CLEANED, UNCLEANED));
     story.awaitSnapshot(UNCLEANED, story.takeSnapshot(UNCLEANED));
+    if (overwrites) {
+      story.awaitCompletion(story.request(leader, NEEDS_ALL_VALUES));
+      story.awaitCompletion(story.request(leader, DeleteRangeRequest.of(Bytes.utf8("key1"))));
+      story.write(leader, "key2", "new");
+    }
     long revision = story.process(leader).store().revision();
     story.awaitCompletion(story.request(leader, new CompactionRequest(revision)));
     story.settle(List.of(CLEANED, UNCLEANED));
@@ -65,22 +112,7 @@ class RepairAfterCompactionTest {
 
     damage(story, CLEANED, TableName.Kind.KEYS, random);
     damage(story, UNCLEANED, TableName.Kind.CHANGES, random);
-    Bytes prefix = Bytes.utf8("key");
-    var _ =
-        story.request(
-            leader,
-            new TxnRequest(
-                List.of(),
-                List.of(RangeRequest.prefix(prefix), PutRequest.of(prefix, prefix)),
-                List.of()));
-    story.run(REPAIR_TIMEOUTS);
-
-    for (long member : List.of(CLEANED, UNCLEANED)) {
-      assertThat(story.process(member).node().status().repair()).isNull();
-      assertThat(story.read(member, "key")).isEqualTo("key");
-    }
-    story.cutPowerOfAll();
-    story.finish();
+    return story;
   }
 
   /** Damages most sectors of the tables of one kind, so that whole blocks are lost. */

@@ -210,16 +210,44 @@ public final class TableCorruptions {
 
   /** Runs the cluster, whose members must all be healthy, until no listed table is corrupt. */
   public void awaitRepairs() {
+    if (!runUntilRepaired()) {
+      throw notRepaired();
+    }
+  }
+
+  /**
+   * Like {@link #awaitRepairs}, after damage that a compaction may have made irreparable.
+   *
+   * @return false if a needed value is lost, so that the cluster cannot continue
+   */
+  public boolean awaitRepairsOrLoss(List<SimMachine> members) {
+    if (runUntilRepaired()) {
+      return true;
+    }
+    LostValues lost = new LostValues(world, members);
+    if (!lost.exist()) {
+      throw notRepaired();
+    }
+    lost.checkOutcome();
+    return false;
+  }
+
+  private boolean runUntilRepaired() {
     long electionNanos = world.plan().electionNanos();
     long deadline = world.nowNanos() + REPAIR_TIMEOUTS_MAX * electionNanos;
-    for (removeHealed(); !open.isEmpty(); removeHealed()) {
-      Corruption corruption = open.getFirst();
-      if (world.nowNanos() >= deadline || corruption.machine.member() != corruption.member) {
-        throw new InvariantViolation(
-            "a corrupt table is repaired under the same ID",
-            "member " + corruption.member + " did not repair " + corruption.table.name());
+    for (removeHealed(); !open.isEmpty() && world.nowNanos() < deadline; removeHealed()) {
+      if (open.getFirst().machine.member() != open.getFirst().member) {
+        throw notRepaired();
       }
       world.runUntil(world.nowNanos() + electionNanos);
     }
+    return open.isEmpty();
+  }
+
+  private InvariantViolation notRepaired() {
+    Corruption corruption = open.getFirst();
+    return new InvariantViolation(
+        "a corrupt table is repaired under the same ID",
+        "member " + corruption.member + " did not repair " + corruption.table.name());
   }
 }

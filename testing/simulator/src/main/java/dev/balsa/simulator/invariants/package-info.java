@@ -88,6 +88,9 @@
  * <tr><td>a corrupt table is repaired under the same ID</td><td>
  * docs/design/store.md#repair
  * </td><td>faults.TableCorruptions</td></tr>
+ * <tr><td>a lost value is reported, and the rest can be salvaged</td><td>
+ * docs/server/repair.md#limitations
+ * </td><td>faults.LostValues</td></tr>
  * <tr><td>a backup restores a state that the cluster had</td><td>
  * docs/design/storage.md#backups
  * </td><td>faults.LiveBackups</td></tr>
