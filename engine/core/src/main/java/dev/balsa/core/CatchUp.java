@@ -30,6 +30,6 @@ final class CatchUp {
     }
     return lastWasShort
         && nowNanos - roundStartNanos < electionNanos
-        && nowNanos - follower.contactNanos() < electionNanos;
+        && nowNanos - follower.contact().lastNanos() < electionNanos;
   }
 }

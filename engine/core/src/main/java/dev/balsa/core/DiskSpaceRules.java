@@ -66,8 +66,8 @@ final class DiskSpaceRules {
    * only for entries that may use it or cannot be committed without it, one message at a time.
    */
   boolean mayStream(Progress follower) {
-    return !follower.diskFull()
-        || (follower.nothingInFlight()
+    return !follower.disk().isFull()
+        || (follower.inFlight().isEmpty()
             && (follower.nextIndex() > lastOrdinaryIndex || !acceptsProposals()));
   }
 
@@ -81,10 +81,10 @@ final class DiskSpaceRules {
     }
     for (int i = 0; i < followers.size(); i++) {
       Progress follower = followers.at(i);
-      if (!follower.diskFull()
+      if (!follower.disk().isFull()
           && state.configuration().votes(follower.member())
           && follower.matchIndex() == state.log().lastIndex()
-          && state.nowNanos() - follower.contactNanos() < state.timeouts().electionNanos()) {
+          && state.nowNanos() - follower.contact().lastNanos() < state.timeouts().electionNanos()) {
         return true;
       }
     }

@@ -132,7 +132,7 @@ final class Leader implements Role {
   public void disconnected(long member) {
     Progress follower = followers.find(member);
     if (follower != null) {
-      follower.recordDisconnection();
+      follower.contact().recordDisconnection();
     }
   }
 
@@ -233,9 +233,9 @@ final class Leader implements Role {
       state.note(RarePath.NON_MEMBER);
       return;
     }
-    follower.recordResponse(state.nowNanos(), state.commitIndex(), response);
-    follower.recordDiskLatency(
-        response.diskMillis(), state.nowNanos(), state.timeouts().electionNanos());
+    boolean hadAllCommitted = follower.matchIndex() >= state.commitIndex();
+    follower.contact().recordResponse(state.nowNanos(), response.round(), hadAllCommitted);
+    follower.disk().record(response, state.nowNanos(), state.timeouts().electionNanos());
     if (response.success()) {
       follower.setPriority(response.priority());
       if (follower.accepted(response.prevLogIndex(), response.matchIndex(), log.start().index())) {

@@ -53,7 +53,7 @@ final class PriorityTransfer {
     return follower.priority() > state.priority()
         && follower.matchIndex() >= commitIndexBefore
         && state.configuration().votes(follower.member())
-        && !follower.diskFull()
-        && !follower.isUnresponsive(state.nowNanos(), state.timeouts().electionNanos());
+        && !follower.disk().isFull()
+        && !follower.contact().isSilent(state.nowNanos(), state.timeouts().electionNanos());
   }
 }

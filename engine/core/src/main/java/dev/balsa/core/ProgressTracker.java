@@ -105,7 +105,7 @@ final class ProgressTracker {
   List<FollowerStatus> responding() {
     int responded = 0;
     for (int i = 0; i < all.size(); i++) {
-      responded += all.get(i).hasResponded() ? 1 : 0;
+      responded += all.get(i).contact().hasResponded() ? 1 : 0;
     }
     if (responded != responding.size()) {
       responding = new RespondingFollowers(all);
@@ -135,7 +135,7 @@ final class ProgressTracker {
   void awaits(long member, long index) {
     Progress follower = find(member);
     if (follower != null) {
-      follower.awaits(index);
+      follower.notice().awaits(index);
     }
   }
 
@@ -156,7 +156,7 @@ final class ProgressTracker {
       // Every message that starts a later round contains the commit index.
       boolean notified =
           each.follower.matchIndex() >= each.index
-              && each.follower.echoedRound() > each.committedRound;
+              && each.follower.contact().echoedRound() > each.committedRound;
       boolean late = nowNanos - each.committedNanos >= state.timeouts().electionNanos();
       if (each.committed && (notified || late)) {
         state.note(notified ? RarePath.DEPARTED_KNOWS : RarePath.DEPARTED_SILENT);
@@ -175,8 +175,8 @@ final class ProgressTracker {
     Progress follower = find(all, member);
     // Until the first response, the contact time is merely the time at which tracking started.
     return follower != null
-        && follower.echoedRound() > 0
-        && state.nowNanos() - follower.contactNanos() < state.timeouts().electionNanos();
+        && follower.contact().echoedRound() > 0
+        && state.nowNanos() - follower.contact().lastNanos() < state.timeouts().electionNanos();
   }
 
   /**
@@ -186,7 +186,7 @@ final class ProgressTracker {
   boolean hasTimedOut(long member) {
     Progress follower = find(all, member);
     return follower != null
-        && follower.isUnresponsive(state.nowNanos(), state.timeouts().electionNanos());
+        && follower.contact().isSilent(state.nowNanos(), state.timeouts().electionNanos());
   }
 
   /** Returns the highest index that is durable on a quorum. */
@@ -196,7 +196,7 @@ final class ProgressTracker {
 
   /** Returns the latest round that a quorum has acknowledged. */
   long quorumRound(long round) {
-    return reached(Progress::echoedRound, round);
+    return reached(each -> each.contact().echoedRound(), round);
   }
 
   /**
@@ -208,9 +208,11 @@ final class ProgressTracker {
     for (Progress follower : all) {
       if (state.configuration().votes(follower.member())
           && isResponsive(follower.member())
-          && !follower.diskFull()
+          && !follower.disk().isFull()
           && MUCH_FASTER
-                  * follower.recentDiskNanos(state.nowNanos(), state.timeouts().electionNanos())
+                  * follower
+                      .disk()
+                      .recentLatencyNanos(state.nowNanos(), state.timeouts().electionNanos())
               < own) {
         return true;
       }
@@ -227,20 +229,23 @@ final class ProgressTracker {
     long timeout = state.timeouts().electionNanos();
     boolean quorumResponds = now - quorumContactNanos() < timeout;
     ToLongFunction<Progress> space =
-        each -> each.diskFull() || (quorumResponds && each.isUnresponsive(now, timeout)) ? 0 : 1;
+        each ->
+            each.disk().isFull() || (quorumResponds && each.contact().isSilent(now, timeout))
+                ? 0
+                : 1;
     return reached(space, leaderHasSpace ? 1 : 0) == 1;
   }
 
   /** Returns whether the followers that were up recently form a quorum without this server. */
   boolean mayFormQuorum() {
     long downNanos = DOWN_TIMEOUTS * state.timeouts().electionNanos();
-    return reached(each -> each.isUnresponsive(state.nowNanos(), downNanos) ? 0 : 1, 0) == 1;
+    return reached(each -> each.contact().isSilent(state.nowNanos(), downNanos) ? 0 : 1, 0) == 1;
   }
 
   /** Returns the time of the last contact with a quorum. */
   long quorumContactNanos() {
     long now = state.nowNanos();
-    return now + reached(follower -> follower.contactNanos() - now, 0);
+    return now + reached(follower -> follower.contact().lastNanos() - now, 0);
   }
 
   /**
@@ -278,7 +283,7 @@ final class ProgressTracker {
     long lacked = Long.MAX_VALUE;
     for (int i = 0; i < size(); i++) {
       Progress follower = at(i);
-      if (!follower.isUnresponsive(state.nowNanos(), state.timeouts().electionNanos())) {
+      if (!follower.contact().isSilent(state.nowNanos(), state.timeouts().electionNanos())) {
         lacked = Math.min(lacked, follower.firstMissingIndex());
       }
     }
@@ -289,7 +294,8 @@ final class ProgressTracker {
   long neededIndex(Event.SnapshotTaken taken) {
     long needed = Long.MAX_VALUE;
     for (int i = 0; i < size(); i++) {
-      boolean responds = !at(i).isUnresponsive(state.nowNanos(), state.timeouts().electionNanos());
+      boolean responds =
+          !at(i).contact().isSilent(state.nowNanos(), state.timeouts().electionNanos());
       needed = Math.min(needed, at(i).neededIndex(taken, responds));
     }
     return needed;

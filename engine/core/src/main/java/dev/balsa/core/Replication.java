@@ -79,8 +79,8 @@ final class Replication {
 
   private void replicate(Progress follower, long round, boolean commitDue, long uncommittedBytes) {
     if (follower.isStreaming()
-        && !follower.nothingInFlight()
-        && state.nowNanos() - follower.contactNanos() >= state.timeouts().electionNanos()) {
+        && !follower.inFlight().isEmpty()
+        && state.nowNanos() - follower.contact().lastNanos() >= state.timeouts().electionNanos()) {
       state.note(RarePath.FOLLOWER_SILENT);
       // A timeout does not prove that entries were lost; only a rejection of this probe does.
       follower.probe(follower.nextIndex());
@@ -96,7 +96,7 @@ final class Replication {
         && space.mayStream(follower)
         && follower.nextIndex() > log.start().index()
         && follower.nextIndex() <= log.lastIndex()) {
-      List<Entry> readAhead = follower.takeReadAhead(batchBytesMax);
+      List<Entry> readAhead = follower.coldRead().take(follower.nextIndex(), batchBytesMax);
       if (!readAhead.isEmpty()) {
         sendEntries(follower, readAhead, round);
       } else if (follower.nextIndex() >= log.firstRecentIndex()) {
@@ -108,8 +108,8 @@ final class Replication {
     }
     long commitIndex = state.commitIndex();
     boolean sendCommit =
-        follower.lacksCommit(commitIndex) && (commitDue || follower.needs(commitIndex));
-    boolean sendDurable = follower.needs(durableIndexFor(follower, 0));
+        follower.lacksCommit(commitIndex) && (commitDue || follower.notice().needs(commitIndex));
+    boolean sendDurable = follower.notice().needs(durableIndexFor(follower, 0));
     if (follower.isDue(round) || sendCommit || sendDurable) {
       state.effects().send(appendEntries(follower, List.of(), round));
       follower.sentEmpty(round, state.commitIndex());
@@ -122,13 +122,13 @@ final class Replication {
    * announces only what the follower needs and can be expected to store soon.
    */
   private long durableIndexFor(Progress follower, int entries) {
-    long index = Math.min(log.durableIndex(), follower.awaitedIndex());
+    long index = Math.min(log.durableIndex(), follower.notice().awaitedIndex());
     index = Math.min(index, follower.nextIndex() - 1 + entries);
     boolean commitsThere =
         index > state.commitIndex()
             && follower.isStreaming()
-            && !follower.diskFull()
-            && follower.diskNanos() < state.timeouts().electionNanos()
+            && !follower.disk().isFull()
+            && follower.disk().latencyNanos() < state.timeouts().electionNanos()
             && log.configurations().latestIndex() <= state.commitIndex()
             && state.isQuorumWith(follower.member());
     return commitsThere ? index : 0;
@@ -145,9 +145,9 @@ final class Replication {
   }
 
   private void readCold(Progress follower, int bytesMax, long round) {
-    if (follower.mayRead(round)) {
+    if (follower.coldRead().mayStart(round)) {
       state.note(RarePath.COLD_READ);
-      follower.reading();
+      follower.coldRead().started(follower.nextIndex());
       state
           .effects()
           .readLog(new Effect.ReadLog(follower.member(), follower.nextIndex(), bytesMax));
@@ -156,7 +156,7 @@ final class Replication {
 
   /** Handles entries read from disk. */
   void logRead(Progress follower, Event.LogRead read, long round) {
-    if (!follower.readArrived(read.fromIndex())) {
+    if (!follower.coldRead().arrived(read.fromIndex())) {
       state.note(RarePath.COLD_READ_LATE);
       return;
     }
@@ -165,7 +165,7 @@ final class Replication {
       state.note(RarePath.COLD_READ_EMPTY);
       // If the entries were compacted, the reads that follow the snapshot must not be delayed.
       if (read.fromIndex() > log.start().index()) {
-        follower.readWasEmpty(round);
+        follower.coldRead().wasEmpty(round);
       }
       return;
     }
@@ -178,17 +178,20 @@ final class Replication {
       state.note(RarePath.COLD_READ_LATE);
       return;
     }
-    follower.setReadAhead(entries);
-    sendEntries(follower, follower.takeReadAhead(state.settings().appendBytesMax()), round);
+    follower.coldRead().keep(entries);
+    sendEntries(
+        follower,
+        follower.coldRead().take(follower.nextIndex(), state.settings().appendBytesMax()),
+        round);
   }
 
   private void sendEntries(Progress follower, List<Entry> entries, long round) {
     state.effects().send(appendEntries(follower, entries, round));
     long last = entries.get(entries.size() - 1).index();
     long bytes = Entry.sizeBytes(entries);
-    boolean wasEmpty = follower.nothingInFlight();
+    boolean wasEmpty = follower.inFlight().isEmpty();
     follower.sentEntries(last, bytes, round, state.commitIndex());
-    if (follower.windowIsFull() && !wasEmpty) {
+    if (follower.inFlight().isFull() && !wasEmpty) {
       state.note(RarePath.FOLLOWER_WINDOW_FULL);
     }
   }
@@ -199,7 +202,7 @@ final class Replication {
     long prevLogIndex = before < log.start().index() ? 0 : before;
     long prevLogTerm = prevLogIndex == 0 ? 0 : log.termOf(prevLogIndex);
     long durableIndex = durableIndexFor(follower, entries.size());
-    follower.sentDurable(durableIndex);
+    follower.notice().sentDurable(durableIndex);
     announcedDurableIndex = Math.max(announcedDurableIndex, durableIndex);
     return new Message.AppendEntries(
         state.id(),

@@ -13,7 +13,7 @@ final class RespondingFollowers extends AbstractList<FollowerStatus> {
   private final List<Progress> followers;
 
   RespondingFollowers(List<Progress> followers) {
-    this.followers = followers.stream().filter(Progress::hasResponded).toList();
+    this.followers = followers.stream().filter(each -> each.contact().hasResponded()).toList();
   }
 
   @Override

@@ -71,9 +71,9 @@ final class Transfer {
   }
 
   private boolean isFit(Progress follower) {
-    return !follower.diskFull()
-        && !follower.isDisconnected()
-        && !follower.isUnresponsive(state.nowNanos(), state.timeouts().electionNanos());
+    return !follower.disk().isFull()
+        && !follower.contact().isDisconnected()
+        && !follower.contact().isSilent(state.nowNanos(), state.timeouts().electionNanos());
   }
 
   /**
@@ -97,7 +97,7 @@ final class Transfer {
     Progress chosen = choose(event.to(), followers);
     if (chosen == null) {
       state.reject(event.id(), Rejection.NO_SUCH_TARGET);
-    } else if (chosen.isUnresponsive(state.nowNanos(), state.timeouts().electionNanos())) {
+    } else if (chosen.contact().isSilent(state.nowNanos(), state.timeouts().electionNanos())) {
       state.reject(event.id(), Rejection.TARGET_SILENT);
     } else {
       begin(chosen.member());

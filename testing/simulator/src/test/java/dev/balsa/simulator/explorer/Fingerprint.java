@@ -46,13 +46,13 @@ final class Fingerprint {
               "simulator.explorer.Server.paths",
               // Values that affect only what observers see.
               "core.ProgressTracker.responding",
-              "core.Progress.advancedNanos",
+              "core.Contact.advancedNanos",
               "core.Leader.oldTermNoted",
               "core.Reconfiguration.waitNoted",
               "core.Follower.respondedBeforeDurable",
               // Values without effect, because every snapshot of a model needs space.
-              "core.Progress.catchUpIndex",
-              "core.Progress.backlogMax",
+              "core.SnapshotTail.catchUpIndex",
+              "core.SnapshotTail.backlogMax",
               // The numbers and times of writes. Only the differences in of(Server) matter.
               "core.State.hardStateWrite",
               "core.RaftLog.durableWrite",

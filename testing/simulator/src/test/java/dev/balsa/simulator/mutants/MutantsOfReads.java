@@ -70,8 +70,8 @@ final class MutantsOfReads {
               "FC5",
               "a leader announces entries that are not on its disk",
               CORE + "Replication.java",
-              "Math.min(log.durableIndex(), follower.awaitedIndex())",
-              "follower.awaitedIndex()"),
+              "Math.min(log.durableIndex(), follower.notice().awaitedIndex())",
+              "follower.notice().awaitedIndex()"),
           usual(
               "FC6",
               "a leader announces its durable index outside a quorum",
