@@ -17,29 +17,12 @@ import org.jspecify.annotations.Nullable;
  * Decides whether clients should use another member (docs/design/server.md#unavailable-members).
  *
  * <p>The member tests itself without writing: each {@link #check} starts a linearizable read and
- * follows one write of a client. It is <em>slow</em> if either takes longer than an election
- * timeout. A member that stays slow, or whose disk is full, is unavailable, unless a majority
- * reports the same symptom, because no other member would then do better. For that reason too, a
- * leader's slow writes are not held against it: the writes of every other member pass through it. A
- * leader whose disk alone hangs steps down, and is then judged like any follower.
- *
- * <p>Checks are counted instead of timed, so that a pause of this process does not look like an
- * outage. Thread-safe.
+ * follows one write of a client, and {@link Health} judges the results. A member whose disk is full
+ * is unavailable too, unless a majority reports the same. Thread-safe.
  */
 public final class Availability {
   /** How often the owner of the node must call {@link #check}. */
-  public static final int CHECKS_PER_ELECTION_TIMEOUT = 2;
-
-  /** The third slow check comes two election timeouts after the start of a request. */
-  private static final int SLOW_CHECKS_MAX = 3;
-
-  /** The good checks that the first return needs. Each relapse doubles them, up to the maximum. */
-  private static final int RETURN_CHECKS_MIN = 5 * CHECKS_PER_ELECTION_TIMEOUT;
-
-  private static final int RETURN_CHECKS_MAX = 16 * RETURN_CHECKS_MIN;
-
-  /** The good checks after which a failure no longer counts as a relapse. */
-  private static final int CURED_CHECKS = 4 * RETURN_CHECKS_MAX;
+  public static final int CHECKS_PER_ELECTION_TIMEOUT = Health.CHECKS_PER_ELECTION_TIMEOUT;
 
   private record Report(Symptoms symptoms, long arrivalNanos) {}
 
@@ -50,22 +33,10 @@ public final class Availability {
 
   private long lastCheckNanos;
   private long checkBeforeLastNanos;
-  private long lastCommitIndex;
-  private int uncommittedChecks;
-  private int writeChecks;
-  private int slowChecks;
-  private long goodChecks;
-  private int returnChecks = RETURN_CHECKS_MIN / 2;
 
   private volatile boolean wantsWrite;
   private volatile @Nullable CompletableFuture<?> followedWrite;
-  private volatile boolean isSlow;
-
-  /** Whether the member has stayed slow for too long, and has not yet returned. */
-  private volatile boolean isUnavailable;
-
-  /** Why the member was last slow. Written before {@link #isUnavailable} is set. */
-  private volatile String cause = "";
+  private volatile Health health = Health.INITIAL;
 
   Availability(RaftNode node, Applier applier, NodeContext context) {
     this.node = node;
@@ -78,21 +49,24 @@ public final class Availability {
   /** Evaluates the earlier tests, starts the next, and reports any symptom to the other members. */
   public synchronized void check() {
     CoreStatus status = node.coreStatus();
-    boolean isWriteSlow = checkWrite();
-    boolean isCommitStalled = checkCommit(status);
-    isSlow =
-        (isWriteSlow && status.role() != RoleName.LEADER)
-            || !applier.staleness().isConfirmedSince(checkBeforeLastNanos);
+    boolean isWriteLate = checkWrite();
+    boolean isReadLate = !applier.staleness().isConfirmedSince(checkBeforeLastNanos);
     reports.values().removeIf(report -> report.arrivalNanos - checkBeforeLastNanos < 0);
     checkBeforeLastNanos = lastCheckNanos;
     lastCheckNanos = context.clock().nanos();
     var unused = node.read(() -> true);
-    if (hasStarted()) {
-      decide(isSharedByMajority(Symptoms::slow));
-    }
-    Symptoms own =
-        new Symptoms(
-            isSlow || isWriteSlow || isCommitStalled || isUnavailable, status.lacksSpace());
+    health =
+        health.next(
+            new Health.Sample(
+                status.role() == RoleName.LEADER,
+                status.commitIndex(),
+                status.lastIndex(),
+                isReadLate,
+                isWriteLate,
+                hasStarted(),
+                isSharedByMajority(Symptoms::slow),
+                diagnose()));
+    Symptoms own = new Symptoms(health.reportsSlow(), status.lacksSpace());
     if (own.slow() || own.lacksSpace()) {
       status.configuration().configuration().members().stream()
           .filter(member -> member != node.settings().member())
@@ -100,50 +74,17 @@ public final class Availability {
     }
   }
 
-  /** Returns whether the followed writes have been pending or getting lost for too long. */
+  /** Returns whether the followed write is pending or lost, and asks for the next if it is done. */
   private boolean checkWrite() {
     CompletableFuture<?> write = followedWrite;
     boolean isPending = write != null && !write.isDone();
     boolean isLost =
         write != null && write.state() == State.FAILED && write.exceptionNow() instanceof Unknown;
-    writeChecks = isPending || isLost ? writeChecks + 1 : 0;
     if (!isPending) {
       followedWrite = null;
       wantsWrite = true;
     }
-    return writeChecks > CHECKS_PER_ELECTION_TIMEOUT;
-  }
-
-  /**
-   * Returns whether the log has had the same first uncommitted entry for two checks. This tells a
-   * member without clients that its writes would be slow, before the others find that theirs are.
-   */
-  private boolean checkCommit(CoreStatus status) {
-    uncommittedChecks = status.commitIndex() == lastCommitIndex ? uncommittedChecks : 0;
-    uncommittedChecks = status.lastIndex() > status.commitIndex() ? uncommittedChecks + 1 : 0;
-    lastCommitIndex = status.commitIndex();
-    return uncommittedChecks >= CHECKS_PER_ELECTION_TIMEOUT;
-  }
-
-  private void decide(boolean isMajoritySlow) {
-    goodChecks = isSlow ? 0 : goodChecks + 1;
-    if (isMajoritySlow || goodChecks >= RETURN_CHECKS_MIN) {
-      slowChecks = 0;
-    } else if (isSlow) {
-      slowChecks++;
-    }
-    if (goodChecks >= CURED_CHECKS) {
-      returnChecks = RETURN_CHECKS_MIN / 2;
-    }
-    if (!isUnavailable && slowChecks >= SLOW_CHECKS_MAX) {
-      returnChecks = Math.min(2 * returnChecks, RETURN_CHECKS_MAX);
-      cause = diagnose();
-      isUnavailable = true;
-    } else if (isUnavailable && isSlow) {
-      cause = diagnose();
-    } else if (isMajoritySlow || goodChecks >= returnChecks) {
-      isUnavailable = false;
-    }
+    return isPending || isLost;
   }
 
   private String diagnose() {
@@ -200,7 +141,7 @@ public final class Availability {
 
   /** Returns whether this member is unavailable and has not begun to recover. */
   public boolean isFailing() {
-    return lacksSpaceAlone() || (isUnavailable && isSlow);
+    return lacksSpaceAlone() || health.state() == Health.State.FAILING;
   }
 
   /** Returns why clients should use another member, as a clause, or null if they need not. */
@@ -209,9 +150,12 @@ public final class Availability {
       return "its disk is full; free disk space";
     } else if (!hasStarted()) {
       return "it has not caught up with a leader since it started";
-    } else if (!isUnavailable) {
-      return null;
     }
-    return isSlow ? cause : "it has only just recovered from this problem: " + cause;
+    Health now = health;
+    return switch (now.state()) {
+      case GOOD, SLOW -> null;
+      case FAILING -> now.cause();
+      case RECOVERING -> "it has only just recovered from this problem: " + now.cause();
+    };
   }
 }
