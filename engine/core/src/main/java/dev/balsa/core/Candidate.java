@@ -11,7 +11,12 @@ final class Candidate implements Role {
   private final State state;
   private final boolean preVote;
   private final boolean byTransfer;
+  private final long beganNanos;
   private long electionDeadlineNanos;
+
+  /** The part of the election timeout that allows for slow disks. */
+  private long disksNanos;
+
   private long retryDeadlineNanos;
 
   /** The highest write latency among the servers that granted a pre-vote. */
@@ -26,6 +31,8 @@ final class Candidate implements Role {
     this.state = state;
     this.preVote = preVote;
     this.byTransfer = byTransfer;
+    this.beganNanos = state.nowNanos();
+    this.disksNanos = disksNanos;
     this.electionDeadlineNanos = freshDeadlineNanos() + disksNanos;
     this.retryDeadlineNanos = state.nowNanos() + state.timeouts().heartbeatNanos();
     responded.add(state.id());
@@ -152,6 +159,9 @@ final class Candidate implements Role {
     if (state.configuration().isQuorum(granted::contains)) {
       return preVote ? elect(state, false, votersDiskNanos) : new Leader(state);
     }
+    if (state.configuration().isQuorum(responded::contains)) {
+      limitWaitForDisks();
+    }
     if (state.nowNanos() - electionDeadlineNanos >= 0) {
       return restartCampaign();
     }
@@ -162,6 +172,16 @@ final class Candidate implements Role {
       }
     }
     return this;
+  }
+
+  /**
+   * Called once a quorum has responded without electing this server. That has shown how fast a
+   * quorum's disks are now, so the other voters get only as long again. One of them may hang.
+   */
+  private void limitWaitForDisks() {
+    long limitNanos = Math.min(disksNanos, 2 * (state.nowNanos() - beganNanos));
+    electionDeadlineNanos -= disksNanos - limitNanos;
+    disksNanos = limitNanos;
   }
 
   private Role restartCampaign() {

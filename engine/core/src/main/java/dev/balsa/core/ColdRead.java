@@ -12,13 +12,21 @@ final class ColdRead {
   /** The entries that were read but not yet sent. A leader never replaces its entries. */
   private List<Entry> ahead = List.of();
 
+  /** The size of the pending read, or else of {@link #ahead}. */
+  private long bytes;
+
+  long bytes() {
+    return bytes;
+  }
+
   /** Returns whether a read may start: one at a time, and after an empty result, one per round. */
   boolean mayStart(long round) {
     return fromIndex == 0 && emptyRound < round;
   }
 
-  void started(long index) {
+  void started(long index, int bytesMax) {
     fromIndex = index;
+    bytes = bytesMax;
   }
 
   /** Records a completed read, and returns whether it is the pending one. */
@@ -27,6 +35,7 @@ final class ColdRead {
       return false;
     }
     fromIndex = 0;
+    bytes = 0;
     return true;
   }
 
@@ -36,10 +45,13 @@ final class ColdRead {
 
   void keep(List<Entry> entries) {
     ahead = entries;
+    bytes = Entry.sizeBytes(entries);
   }
 
   void discard() {
-    ahead = List.of();
+    if (fromIndex == 0) {
+      keep(List.of());
+    }
   }
 
   /**
@@ -53,10 +65,10 @@ final class ColdRead {
     if (entries.isEmpty() || entries.get(0).index() != nextIndex) {
       return List.of();
     }
-    long bytes = entries.get(0).sizeBytes();
+    long takenBytes = entries.get(0).sizeBytes();
     for (int count = 1; count < entries.size(); count++) {
-      bytes += entries.get(count).sizeBytes();
-      if (bytes > bytesMax) {
+      takenBytes += entries.get(count).sizeBytes();
+      if (takenBytes > bytesMax) {
         keep(List.copyOf(entries.subList(count, entries.size())));
         return entries.subList(0, count);
       }

@@ -51,9 +51,20 @@ final class Replication {
   void replicate(ProgressTracker followers, long round, boolean sendCommit, long uncommittedBytes) {
     boolean commitDue = sendCommit || (commitWaits && state.nowNanos() - commitDeadlineNanos >= 0);
     boolean someLackCommit = false;
+    // Entries that are read ahead borrow the memory that the uncommitted ones leave unused.
+    long spareBytes = state.settings().uncommittedBytesMax() - uncommittedBytes;
     for (int i = 0; i < followers.size(); i++) {
-      replicate(followers.at(i), round, commitDue, uncommittedBytes);
-      someLackCommit |= followers.at(i).lacksCommit(state.commitIndex());
+      spareBytes -= followers.at(i).coldRead().bytes();
+    }
+    for (int i = 0; i < followers.size(); i++) {
+      Progress follower = followers.at(i);
+      spareBytes += follower.coldRead().bytes();
+      replicate(follower, round, commitDue, readBytesMax(uncommittedBytes, spareBytes));
+      if (follower.coldRead().bytes() > spareBytes) {
+        follower.coldRead().discard();
+      }
+      spareBytes -= follower.coldRead().bytes();
+      someLackCommit |= follower.lacksCommit(state.commitIndex());
     }
     if (someLackCommit && !commitWaits) {
       commitDeadlineNanos = state.nowNanos() + COMMIT_DELAY_NANOS;
@@ -77,7 +88,7 @@ final class Replication {
     return announcedDurableIndex;
   }
 
-  private void replicate(Progress follower, long round, boolean commitDue, long uncommittedBytes) {
+  private void replicate(Progress follower, long round, boolean commitDue, int readBytesMax) {
     if (follower.isStreaming()
         && !follower.inFlight().isEmpty()
         && state.nowNanos() - follower.contact().lastNanos() >= state.timeouts().electionNanos()) {
@@ -102,7 +113,7 @@ final class Replication {
       } else if (follower.nextIndex() >= log.firstRecentIndex()) {
         sendEntries(follower, log.slice(follower.nextIndex(), batchBytesMax), round);
       } else {
-        readCold(follower, readBytesMax(uncommittedBytes), round);
+        readCold(follower, readBytesMax, round);
         break;
       }
     }
@@ -135,19 +146,17 @@ final class Replication {
   }
 
   /** Returns the size of a read: one message, or more if the log could grow faster than that. */
-  private int readBytesMax(long uncommittedBytes) {
+  private int readBytesMax(long uncommittedBytes, long spareBytes) {
     Settings settings = state.settings();
     long wanted = WRITES_PER_READ * Math.max(uncommittedBytes, log.unsyncedBytes());
-    // Unlike the size of a message, the limit on uncommitted entries is lower for a small heap.
-    long limit =
-        Math.min(MESSAGES_PER_READ_MAX * settings.appendBytesMax(), settings.uncommittedBytesMax());
+    long limit = Math.min(MESSAGES_PER_READ_MAX * settings.appendBytesMax(), spareBytes);
     return (int) Math.max(settings.appendBytesMax(), Math.min(wanted, limit));
   }
 
   private void readCold(Progress follower, int bytesMax, long round) {
     if (follower.coldRead().mayStart(round)) {
       state.note(RarePath.COLD_READ);
-      follower.coldRead().started(follower.nextIndex());
+      follower.coldRead().started(follower.nextIndex(), bytesMax);
       state
           .effects()
           .readLog(new Effect.ReadLog(follower.member(), follower.nextIndex(), bytesMax));

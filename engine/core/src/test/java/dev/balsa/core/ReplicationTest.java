@@ -292,15 +292,16 @@ class ReplicationTest {
             "send AppendEntries 1->2 term=2 prev=3/1 [4/1 e4.1, 5/2 no-op] commit=0 round=1 match=1");
   }
 
+  /** What two uncommitted entries leave of the limit on them. */
+  private static final int SPARE = 3000 - 2 * (600 + Entry.OVERHEAD_BYTES);
+
   /** Returns a busy leader that has read entries 2 to 9, of which member 2's window holds seven. */
   private static OneServer withEntriesReadAhead() {
     OneServer server =
-        OneServer.withRecent(1, 2, LongStream.generate(() -> 1).limit(20).toArray()).leader();
+        OneServer.withRecent(1, 3, LongStream.generate(() -> 1).limit(20).toArray()).leader();
     server.receive(rejected(2, 2, 1, 20, 1, 1));
-    for (int i = 1; i <= 4; i++) {
-      server.propose(i, X600);
-    }
-    assertThat(server.receive(ok(2, 2, 1, 1, 1))).contains("read-log for=2 from=2 bytes=3000");
+    server.propose(1, X600, X600);
+    assertThat(server.receive(ok(2, 2, 1, 1, 1))).contains("read-log for=2 from=2 bytes=" + SPARE);
     assertThat(server.on(readOfFour(2))).filteredOn(line -> line.startsWith("send")).hasSize(4);
     assertThat(server.on(readOfFour(6))).filteredOn(line -> line.startsWith("send")).hasSize(3);
     return server;
@@ -318,7 +319,7 @@ class ReplicationTest {
   @Test
   void sendsEntriesThatWereReadAheadWhenTheWindowOpens() {
     assertThat(withEntriesReadAhead().receive(ok(2, 2, 1, 7, 8)))
-        .contains("read-log for=2 from=10 bytes=3000")
+        .contains("read-log for=2 from=10 bytes=" + SPARE)
         .filteredOn(line -> line.startsWith("send"))
         .hasSize(1);
   }
@@ -326,8 +327,23 @@ class ReplicationTest {
   @Test
   void dropsEntriesThatWereReadAheadIfTheFollowerHasThem() {
     assertThat(withEntriesReadAhead().receive(ok(2, 2, 1, 9, 10)))
-        .contains("read-log for=2 from=11 bytes=3000")
+        .contains("read-log for=2 from=11 bytes=" + SPARE)
         .noneMatch(line -> line.startsWith("send"));
+  }
+
+  @Test
+  void dropsEntriesThatWereReadAheadIfProposalsNeedTheMemory() {
+    OneServer server = withEntriesReadAhead();
+    server.propose(2, X600, X600);
+    assertThat(server.receive(ok(2, 2, 1, 7, 8))).contains("read-log for=2 from=9 bytes=1024");
+  }
+
+  @Test
+  void followersShareTheMemoryForReadingAhead() {
+    OneServer server = withEntriesReadAhead();
+    server.receive(rejected(3, 2, 1, 20, 1, 1));
+    assertThat(server.receive(ok(3, 2, 1, 1, 1)))
+        .contains("read-log for=3 from=2 bytes=" + (SPARE - 600 - Entry.OVERHEAD_BYTES));
   }
 
   @Test

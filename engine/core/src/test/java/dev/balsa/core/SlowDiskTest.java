@@ -113,6 +113,21 @@ class SlowDiskTest {
     assertThat(server.raft().role()).isEqualTo(RoleName.PRE_CANDIDATE);
   }
 
+  /** Member 2 has a slow disk, and member 3 has voted for itself. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 150, 400})
+  void splitVoteWaitsOnlyAsLongAgainAsTheQuorumTook(int quorumMillis) {
+    OneServer server = OneServer.of(3);
+    server.deadline();
+    server.receive(wouldVote(2, 3_600_000));
+    server.wait(quorumMillis).persisted();
+    server.receive(new Message.RequestVoteResponse(3, 1, 1, false));
+    server.run(quorumMillis + 99);
+    assertThat(server.raft().role()).isEqualTo(RoleName.CANDIDATE);
+    server.run(101);
+    assertThat(server.raft().role()).isEqualTo(RoleName.PRE_CANDIDATE);
+  }
+
   @Test
   void responsesReportDiskLatency() {
     OneServer server = OneServer.of(3, 1);

@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks that two damaged members repair each other after a compaction that both have applied,
- * although only one of them has taken a snapshot and cleaned its tables since; and what
- * happens if that has discarded a value which the other needs.
+ * although only one of them has taken a snapshot and cleaned its tables since; and what happens if
+ * that has discarded a value which the other needs.
  */
 @FaultsTest
 class RepairAfterCompactionTest {

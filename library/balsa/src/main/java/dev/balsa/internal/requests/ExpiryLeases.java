@@ -37,7 +37,9 @@ public final class ExpiryLeases {
   /** The keys of a lease are deleted in one write, so their number must be moderate. */
   private static final int USES_MAX = 10_000;
 
-  /** For each put of a user other than root, etcd checks the permission for all keys of the lease. */
+  /**
+   * For each put of a user other than root, etcd checks the permission for all keys of the lease.
+   */
   private static final int ETCD_USES_MAX = 500;
 
   /** A lease that several writes share. */
