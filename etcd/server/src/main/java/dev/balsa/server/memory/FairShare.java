@@ -24,7 +24,7 @@ record FairShare(long capacity) {
 
   /** Returns the lowest limit at which small requests, such as deletions, are still served. */
   long limitMin(Usage all) {
-    return all.of(Use.STATE) + 2 * headroom();
+    return all.state() + 2 * headroom();
   }
 
   /**
@@ -38,12 +38,16 @@ record FairShare(long capacity) {
 
   /** State is never returned voluntarily, so it must leave room for requests and responses. */
   private long stateFree(Usage all) {
-    return capacity / 2 - all.of(Use.STATE);
+    return capacity / 2 - all.state();
   }
 
-  /** Returns whether a client's state would remain within its share if it grew. */
-  boolean hasRoomForState(Usage client, long delta, Usage all) {
-    return client.of(Use.STATE) + delta <= stateFree(all) - delta;
+  /**
+   * Returns whether a client's state would remain within its share if it grew. Its plain calls get
+   * a share of what remains, so that its watchers and streams cannot lock them out.
+   */
+  boolean hasRoomForState(Usage client, Use use, long delta, Usage all) {
+    long held = use == Use.CALL ? client.of(Use.CALL) : client.state();
+    return held + delta <= stateFree(all) - delta;
   }
 
   /**
@@ -55,12 +59,12 @@ record FairShare(long capacity) {
     Usage account = reservation.account.usage;
     Usage client = reservation.account.client.usage;
     long free = limit - all.total() - delta;
-    if (reservation.use == Use.STATE) {
-      boolean light = account.of(Use.STATE) + delta <= SMALL_BYTES;
+    if (reservation.use.isState()) {
+      boolean light = account.state() + delta <= SMALL_BYTES;
       // A call cannot wait for state, and others' buffers may exceed a limit that was just lowered.
-      boolean exempt = light && client.of(Use.STATE) + delta <= headroom();
+      boolean exempt = light && client.state() + delta <= headroom();
       return (free >= 0 || (exempt && all.total() + delta <= capacity))
-          && (hasRoomForState(client, delta, all)
+          && (hasRoomForState(client, reservation.use, delta, all)
               || (light && stateFree(all) - delta >= headroom()));
     }
     if (reservation.use == Use.REQUEST && free >= headroom() / 2 && endsDeadlock(reservation)) {

@@ -126,8 +126,8 @@ public final class MemoryBudget {
       }
       dequeue(reservation);
       long delta = bytes - reservation.bytes;
-      if (delta > 0 && reservation.use == Use.STATE) {
-        makeRoomForState(account, delta);
+      if (delta > 0 && reservation.use.isState()) {
+        makeRoomForState(account, reservation.use, delta);
       }
       boolean overtakes =
           reservation.bytes == 0
@@ -396,10 +396,10 @@ public final class MemoryBudget {
   }
 
   /** A call cannot wait for state, so others may lose connections to make room for it. */
-  private void makeRoomForState(MemoryAccount needy, long delta) {
+  private void makeRoomForState(MemoryAccount needy, Use use, long delta) {
     boolean displaced = true;
-    while (displaced && !share.hasRoomForState(needy.client.usage, delta, all)) {
-      displaced = displace(needy, delta, usage -> usage.of(Use.STATE));
+    while (displaced && !share.hasRoomForState(needy.client.usage, use, delta, all)) {
+      displaced = displace(needy, delta, Usage::state);
     }
     // Forced charges, such as partial requests, can fill the budget beyond their client's share.
     while (displaced && all.total() + delta > share.capacity()) {

@@ -20,8 +20,12 @@ final class Usage {
     return total;
   }
 
-  /** Returns the bytes that are held only temporarily, that is, all but {@link Use#STATE}. */
+  long state() {
+    return of(Use.STATE) + of(Use.CALL);
+  }
+
+  /** Returns the bytes that can be waited for, that is, all but the {@link #state}. */
   long buffers() {
-    return total - of(Use.STATE);
+    return total - state();
   }
 }

@@ -2,8 +2,11 @@ package dev.balsa.server.memory;
 
 /** The purpose of a {@link Reservation}. */
 public enum Use {
-  /** Connections, open calls and watchers, which a client may keep for as long as it likes. */
+  /** Connections, streams, watchers and waits for locks, which a client may keep indefinitely. */
   STATE,
+
+  /** The state of calls that end by themselves, such as puts. */
+  CALL,
 
   /** Requests, from their first byte until they have been served. */
   REQUEST,
@@ -12,5 +15,9 @@ public enum Use {
   RESPONSE,
 
   /** Data that the store has discarded but that a reader's view still retains. */
-  VIEW
+  VIEW;
+
+  boolean isState() {
+    return this == STATE || this == CALL;
+  }
 }

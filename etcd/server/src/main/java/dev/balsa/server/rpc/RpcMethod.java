@@ -25,6 +25,8 @@ public final class RpcMethod {
   private static final Set<String> FINITE_STREAMS =
       Set.of("KV/RangeStream", "Maintenance/Snapshot");
 
+  private static final Set<String> WAITING = Set.of("Lock/Lock", "Election/Campaign");
+
   private final Descriptors.MethodDescriptor descriptor;
   private final String name;
   private final Message prototype;
@@ -78,6 +80,11 @@ public final class RpcMethod {
   /** Returns whether a call ends without the client canceling it, unless it waits for a lock. */
   boolean isFinite() {
     return type() == Type.UNARY || FINITE_STREAMS.contains(name);
+  }
+
+  /** Returns whether a call has one response, and waits for no other client. */
+  public boolean isPlain() {
+    return type() == Type.UNARY && !WAITING.contains(name);
   }
 
   /** Returns the number of calls that have not ended. A concurrent call may count too. */

@@ -78,6 +78,7 @@ final class ClientConnection extends ChannelDuplexHandler {
       String clientName,
       MemoryAccount account,
       CoarseReservation state,
+      CoarseReservation calls,
       CoarseReservation input,
       CoarseReservation output) {}
 
@@ -109,6 +110,7 @@ final class ClientConnection extends ChannelDuplexHandler {
         clientName,
         account,
         new CoarseReservation(account.newReservation(Use.STATE)),
+        new CoarseReservation(account.newReservation(Use.CALL)),
         new CoarseReservation(awaitingClient(account.newReservation(Use.REQUEST))),
         new CoarseReservation(awaitingClient(account.newReservation(Use.RESPONSE))));
   }
@@ -145,9 +147,14 @@ final class ClientConnection extends ChannelDuplexHandler {
     return charges.account();
   }
 
-  /** Returns the memory of the open calls. */
+  /** Returns the memory of the calls that may stay open indefinitely. */
   CoarseReservation state() {
     return charges.state();
+  }
+
+  /** Returns the memory of the calls that end by themselves. */
+  CoarseReservation calls() {
+    return charges.calls();
   }
 
   /** Sets the memory of input that the protocol has received but cannot use yet. */

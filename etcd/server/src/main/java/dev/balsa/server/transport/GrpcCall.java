@@ -98,7 +98,7 @@ final class GrpcCall extends Call {
   void start() {
     stream.deliverTo(this);
     ApiError rejected = server.clientLimits.checkRate(client());
-    if (!stream.charge(retainedBytes()) && rejected == null) {
+    if (!stream.charge(retainedBytes(), method().isPlain()) && rejected == null) {
       rejected = RequestMemory.EXHAUSTED;
     }
     if (rejected != null) {

@@ -56,6 +56,9 @@ final class GrpcStream implements StreamListener {
   /** The bytes that have arrived but are not wanted yet. The window limits them. */
   private @Nullable ByteBuf unread;
 
+  /** Holds the memory of the call and of its unread bytes. */
+  private CoarseReservation state;
+
   private byte @Nullable [] message;
   private int messageLength;
   private int messageBytes;
@@ -72,19 +75,22 @@ final class GrpcStream implements StreamListener {
     this.connection = connection;
     this.http2 = http2;
     this.memory = new RequestMemory(connection.client);
+    this.state = connection.client.state();
   }
 
   /**
    * Charges the stream until it closes, and returns whether the client's share allows it.
    *
    * @param headerBytes the memory that the call retains for its headers
+   * @param isPlain see {@link dev.balsa.server.rpc.RpcMethod#isPlain}
    */
-  boolean charge(int headerBytes) {
+  boolean charge(int headerBytes, boolean isPlain) {
     if (http2.state() == Http2Stream.State.CLOSED) {
       return true;
     }
+    state = isPlain ? connection.client.calls() : state;
     callBytes = CALL_BYTES + (long) headerBytes;
-    rejected = !connection.client.state().tryAdd(callBytes);
+    rejected = !state.tryAdd(callBytes);
     if (rejected) {
       // The stream lasts until its error is sent, and must not take the state of other clients.
       connection.client.queued(callBytes);
@@ -147,7 +153,7 @@ final class GrpcStream implements StreamListener {
       connection.client.queued(-callBytes);
       connection.rejectedStreams--;
     } else {
-      connection.client.state().add(-callBytes);
+      state.add(-callBytes);
     }
   }
 
@@ -181,7 +187,7 @@ final class GrpcStream implements StreamListener {
     ByteBuf buffer = unread == null ? Unpooled.buffer(data.readableBytes()) : unread;
     unread = buffer.discardReadBytes().writeBytes(data);
     long added = Math.max(0, buffer.capacity() - INCLUDED_BYTES) - unreadBytes;
-    if (connection.client.state().tryAdd(added)) {
+    if (state.tryAdd(added)) {
       unreadBytes += added;
     } else {
       fail(RequestMemory.EXHAUSTED);
@@ -192,7 +198,7 @@ final class GrpcStream implements StreamListener {
     if (unread != null) {
       // The garbage collector frees the buffer, which the caller may still be reading.
       unread = null;
-      connection.client.state().add(-unreadBytes);
+      state.add(-unreadBytes);
       unreadBytes = 0;
     }
   }

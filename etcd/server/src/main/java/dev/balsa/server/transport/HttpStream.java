@@ -57,6 +57,7 @@ final class HttpStream extends ChannelDuplexHandler implements StreamListener {
   private int deliveredBytes;
 
   private @Nullable Future<?> writeTimeout;
+  private CoarseReservation state;
   private long acceptedBytes;
   private long headBytes;
   private long chargedBytes;
@@ -71,6 +72,7 @@ final class HttpStream extends ChannelDuplexHandler implements StreamListener {
     this.http2 = http2;
     this.settings = settings;
     this.channel = new StreamChannel(connection.client.channel);
+    this.state = connection.client.state();
   }
 
   /** Passes the request to a reader, or refuses the stream if the client's share is used up. */
@@ -78,6 +80,8 @@ final class HttpStream extends ChannelDuplexHandler implements StreamListener {
     HttpRequest head = head(headers);
     omitsBody = head.method().equals(HttpMethod.HEAD);
     headBytes = UnparsedInput.headBytes(head) + (long) HEADER_OVERHEAD_BYTES * headers.size();
+    // The request has not been routed yet, but all gateway methods below this path are plain.
+    state = head.uri().contains("/kv/") ? connection.client.calls() : state;
     if (!charge()) {
       unread = null;
       connection.reset(http2, Http2Error.REFUSED_STREAM);
@@ -120,7 +124,7 @@ final class HttpStream extends ChannelDuplexHandler implements StreamListener {
   private boolean charge() {
     long bytes = GrpcStream.CALL_BYTES + headBytes + deliveredBytes;
     bytes += unread == null ? 0 : unread.capacity();
-    boolean allowed = connection.client.state().tryAdd(bytes - chargedBytes);
+    boolean allowed = state.tryAdd(bytes - chargedBytes);
     chargedBytes = allowed ? bytes : chargedBytes;
     return allowed;
   }
@@ -260,7 +264,7 @@ final class HttpStream extends ChannelDuplexHandler implements StreamListener {
   /** Runs in the last task that retains a closed channel. */
   @Override
   public void channelUnregistered(ChannelHandlerContext ctx) {
-    connection.client.state().add(-chargedBytes);
+    state.add(-chargedBytes);
     if (http2.state().localSideOpen() && !http2.isResetSent()) {
       connection.reset(http2, Http2Error.CANCEL);
     }

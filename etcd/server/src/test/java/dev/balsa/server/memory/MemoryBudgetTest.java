@@ -174,6 +174,19 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void plainCallsProceedAlthoughTheirConnectionHoldsMoreThanItsShare() {
+    MemoryAccount first = connect("a");
+    fill(first, Use.STATE, 4096);
+    fill(connect("b"), Use.STATE, 1 << 17);
+    assertThat(first.newReservation(Use.STATE).tryResize(4096)).isFalse();
+    assertThat(first.newReservation(Use.CALL).tryResize(1 << 17)).isTrue();
+
+    fill(first, Use.CALL, 4096);
+    assertThat(budget.usedBytes()).isLessThan(CAPACITY / 2);
+    assertThat(connect("c").newReservation(Use.STATE).tryResize(4096)).isTrue();
+  }
+
+  @Test
   void requestsCannotBlockTheirOwnResponses() {
     MemoryAccount account = connect("a");
     fill(account, Use.REQUEST, MIB);
@@ -419,7 +432,7 @@ class MemoryBudgetTest {
         accounts.add(connect((char) ('a' + random.nextInt(4)) + "" + step));
       }
       MemoryAccount account = accounts.get(Math.max(0, accounts.size() - 1 - random.nextInt(30)));
-      Use use = List.of(Use.values()).get(random.nextInt(4));
+      Use use = List.of(Use.values()).get(random.nextInt(Use.values().length));
       reservations.add(
           random.nextBoolean()
               ? account.newReservation(use)

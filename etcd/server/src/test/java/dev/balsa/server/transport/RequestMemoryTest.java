@@ -47,6 +47,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what connections and requests hold of the memory budget. Time stands still. */
 class RequestMemoryTest {
@@ -333,6 +335,45 @@ class RequestMemoryTest {
       assertThat(client.sync())
           .anyMatch(frame -> frame.type() == RST_STREAM && frame.number() == 7);
       assertThat(usedBytes()).isLessThan(BUDGET_BYTES / 2);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "/etcdserverpb.Watch/Watch",
+        "/etcdserverpb.Lease/LeaseKeepAlive",
+        "/v3lockpb.Lock/Lock",
+        "/v3electionpb.Election/Campaign",
+        "/v3electionpb.Election/Observe"
+      })
+  void plainCallsPassAlthoughOthersHaveFilledTheShare(String path) throws IOException {
+    try (RawHttp2 client = connect()) {
+      int stream = 1;
+      for (; client.sync().stream().noneMatch(Frame::isTrailers); stream += 2) {
+        client.send(HEADERS, END_HEADERS, stream, RawHttp2.headersOfPath(path, "localhost"));
+      }
+      assertThat(client.await(Frame::isTrailers).payload()).contains("--memory-budget-bytes");
+
+      List<Integer> puts = IntStream.iterate(stream, id -> id + 2).limit(20).boxed().toList();
+      for (int put : puts) {
+        client.open(put, "KV/Put");
+      }
+      for (int put : puts) {
+        client.data(put, GrpcTestServer.putRequest("a", 10_000));
+        assertThat(client.await(HEADERS, put).isTrailers()).as("rejected").isFalse();
+      }
+
+      int json = puts.getLast() + 2;
+      client.sendHeaders(
+          json,
+          RawHttp2.header(":method", "POST")
+              + RawHttp2.header(":scheme", "http")
+              + RawHttp2.header(":path", "/v3/kv/range")
+              + RawHttp2.header(":authority", "localhost"));
+      client.send(
+          DATA, RawHttp2.END_STREAM, json, "{\"key\":\"eg==\"}".getBytes(StandardCharsets.UTF_8));
+      assertThat(client.await(frame -> frame.stream() == json).type()).isEqualTo(HEADERS);
     }
   }
 
