@@ -378,7 +378,10 @@ final class ClientConnection extends ChannelDuplexHandler {
       sentBytes = offeredBytes - backlog;
     }
     // A backlog beyond this is one large response, which its service has reserved.
-    charges.output().set(reservedBytes + queuedBytes + Math.min(backlog, 4L * BACKLOG_BYTES_MAX));
+    long unsentBytes = Math.min(backlog, 4L * BACKLOG_BYTES_MAX);
+    // A backlog means that the kernel's buffer is full, and a container's limit includes that.
+    long kernelBytes = backlog > 0 ? HttpPort.UNSENT_BYTES_MAX : 0;
+    charges.output().set(reservedBytes + queuedBytes + unsentBytes + kernelBytes);
     backlogged = backlog > BACKLOG_BYTES_MAX;
     updateReading();
     if (backlog > 0 && !sampling) {

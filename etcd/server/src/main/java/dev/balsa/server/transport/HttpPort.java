@@ -75,10 +75,10 @@ public final class HttpPort implements AutoCloseable {
 
   /**
    * The unsent data at which a socket accepts no more. Linux would otherwise buffer megabytes for
-   * each client that does not read, outside the memory budget but within a container's limit.
+   * each client that does not read, which count toward a container's limit.
    * Unlike a small send buffer, this does not limit the data in flight.
    */
-  private static final long UNSENT_BYTES_MAX = 64 << 10;
+  static final long UNSENT_BYTES_MAX = 64 << 10;
 
   private final String name;
   private final int threads;

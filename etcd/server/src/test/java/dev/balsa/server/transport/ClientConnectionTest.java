@@ -120,6 +120,17 @@ class ClientConnectionTest {
   }
 
   @Test
+  void fullSocketIsChargedForTheKernelsBuffer() {
+    socket.writeAndFlush(bytes(1));
+    assertThat(budget.usedBytes(Use.RESPONSE)).isGreaterThan(HttpPort.UNSENT_BYTES_MAX);
+
+    socket.clientReads = true;
+    socket.flush();
+
+    assertThat(budget.usedBytes(Use.RESPONSE)).isZero();
+  }
+
+  @Test
   void chargesAndLimitsInputThatWaitsForItsTurn() {
     connection.later(() -> {});
     socket.pipeline().fireChannelRead(bytes(30_000)).fireChannelRead(bytes(20_000));
