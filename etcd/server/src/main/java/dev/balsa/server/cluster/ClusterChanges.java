@@ -28,6 +28,12 @@ import java.util.function.Consumer;
 public final class ClusterChanges {
   static final int CHANGES_MAX = 16;
 
+  private static final ApiError TOO_MANY =
+      ApiError.of(
+              ApiError.RESOURCE_EXHAUSTED,
+              "balsa: " + CHANGES_MAX + " membership changes are already pending; retry later")
+          .retryAfter(1);
+
   private final ServedMember member;
   private final StoreAccess store;
   private final int learnersMax;
@@ -91,7 +97,7 @@ public final class ClusterChanges {
     if (!permits.tryAcquire()) {
       tracker.reached(
           Limit.MEMBERSHIP_CHANGES, call.client().name(), "rejected a membership change");
-      call.reject(ApiError.busy());
+      call.reject(TOO_MANY);
       return false;
     }
     call.onEnd(permits::release);

@@ -1,5 +1,6 @@
 package dev.balsa.server.limits;
 
+import dev.balsa.kv.RequestBudget;
 import java.util.Locale;
 
 /** The limits that clients can reach. Each has a row in docs/server/limits.md. */
@@ -29,7 +30,7 @@ public enum Limit {
   WATCH_MESSAGE("fragment"),
 
   /** The connections of the client ports, or of a metrics port. */
-  CONNECTIONS("--max-connections"),
+  CONNECTIONS("--max-connections", "--memory-budget-bytes and ulimit -n"),
 
   /** The rate at which a client uses the log space that remains while disks are full. */
   DISK_RESERVE("--data-dir"),
@@ -47,13 +48,13 @@ public enum Limit {
   LEASE_KEYS("--quota-memory-bytes"),
 
   /** One user's leases, which may fill a part of the quotas. */
-  USER_LEASES("--quota-memory-bytes"),
+  USER_LEASES("--quota-memory-bytes", "--quota-backend-bytes"),
 
   /** The size of all users and roles, which depends on the quotas. */
-  USERS_AND_ROLES("--quota-memory-bytes"),
+  USERS_AND_ROLES("--quota-memory-bytes", "--quota-backend-bytes"),
 
   /** The keys that one request reads or compares. */
-  SCANNED_KEYS("--max-scanned-keys"),
+  SCANNED_KEYS("--max-scanned-keys", RequestBudget.COMMAND_VISITS_MAX + " for a write"),
 
   /** The sessions of Balsa's Java clients. */
   SESSIONS("--max-sessions"),
@@ -69,8 +70,17 @@ public enum Limit {
 
   private final String flag;
 
+  /** All that determines the limit, because raising its flag may not be enough. */
+  final String bounds;
+
   Limit(String flag) {
     this.flag = flag;
+    this.bounds = flag;
+  }
+
+  Limit(String flag, String cap) {
+    this.flag = flag;
+    this.bounds = flag + ", capped by " + cap;
   }
 
   /**

@@ -46,7 +46,7 @@ public final class LimitTracker {
   public void reached(Limit limit, String client, String action) {
     counter(limit).increment();
     String text =
-        "client " + client + " reached the " + limit.label() + " limit (" + limit.flag() + "): ";
+        "client " + client + " reached the " + limit.label() + " limit (" + limit.bounds + "): ";
     log(limit.label() + " " + action.split(" ", 2)[0], text + action);
   }
 

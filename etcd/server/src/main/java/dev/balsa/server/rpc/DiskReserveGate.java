@@ -56,7 +56,11 @@ final class DiskReserveGate {
 
   private void charge(Call call, String requests, int bytes) {
     if (!quota.tryAcquire(call.client().name(), requests, bytes, System.nanoTime())) {
-      throw new ApiException(ApiError.busy());
+      String text =
+          "balsa: the disk is full, and this client has used its share of the disk reserve for "
+              + requests
+              + "; retry later, or free disk space";
+      throw new ApiException(ApiError.of(ApiError.RESOURCE_EXHAUSTED, text).retryAfter(1));
     }
   }
 }

@@ -9,17 +9,21 @@ import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.server.error.ApiError;
+import dev.balsa.server.error.ApiException;
+import dev.balsa.server.limits.Limit;
 import java.io.IOException;
 
 /**
  * Counts the fields of a request before it is parsed. Two bytes on the wire can become a 100-byte
  * object, so a limit on bytes alone would let one untrusted client fill the heap.
  *
- * @param fieldsMax the maximum number of fields in a request, including nested ones
+ * @param fieldsMax the maximum number of fields in a protobuf request, including nested ones. JSON
+ *     may have half as many
  */
 public record RequestFields(long fieldsMax) {
-  /** The memory used per field during JSON parsing. */
-  private static final int PARSING_BYTES = 512;
+  /** The memory used per field while a request is parsed and translated; twice that for JSON. */
+  private static final int PARSING_BYTES = 256;
 
   /** The memory used per field in a parsed message, excluding the field's content. */
   private static final int PARSED_BYTES = 96;
@@ -34,7 +38,7 @@ public record RequestFields(long fieldsMax) {
 
   /** Returns the limit at which parsing one request takes a quarter of the memory budget. */
   public static RequestFields within(long memoryBytes) {
-    return new RequestFields(Math.max(4096, memoryBytes / 4 / PARSING_BYTES));
+    return new RequestFields(Math.max(8192, memoryBytes / 4 / PARSING_BYTES));
   }
 
   /**
@@ -42,10 +46,11 @@ public record RequestFields(long fieldsMax) {
    * discarded.
    *
    * @throws IOException if the message is malformed
-   * @throws KvException if it has too many fields
+   * @throws KvException if it is nested too deeply
+   * @throws ApiException if it has too many fields
    */
   public long overheadBytes(ByteString message, Descriptor type) throws IOException {
-    return overheadBytes(count(message.newCodedInput(), type, 0));
+    return overheadBytes(count(message.newCodedInput(), type, 0), fieldsMax);
   }
 
   /**
@@ -58,12 +63,16 @@ public record RequestFields(long fieldsMax) {
       byte next = json.at(i);
       fields += next == ',' || next == '{' || next == '[' ? 1 : 0;
     }
-    return overheadBytes(fields);
+    return overheadBytes(fields, fieldsMax / 2);
   }
 
-  private long overheadBytes(long fields) {
-    if (fields > fieldsMax) {
-      throw new KvException(KvError.TOO_LARGE);
+  private static long overheadBytes(long fields, long limit) {
+    if (fields > limit) {
+      String text = "%s: it has more than %s fields; split it, or raise %s";
+      throw new ApiException(
+          ApiError.of(
+              ApiError.INVALID_ARGUMENT,
+              text.formatted(KvError.TOO_LARGE.text(), limit, Limit.MEMORY.flag())));
     }
     return Math.max(0, fields - FREE_FIELDS) * PARSED_BYTES;
   }

@@ -11,6 +11,7 @@ import dev.balsa.kv.codec.Origin;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.error.ApiError;
+import dev.balsa.server.error.ApiException;
 import dev.balsa.server.limits.ClientName;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.RequestFields;
@@ -134,7 +135,7 @@ final class GrpcCall extends Call {
   long overheadBytes(ByteString message) {
     try {
       return server.fields.overheadBytes(message, method().prototype().getDescriptorForType());
-    } catch (KvException tooLarge) {
+    } catch (KvException | ApiException tooLarge) {
       fail(tooLarge);
     } catch (IOException e) {
       malformed(e);

@@ -53,16 +53,16 @@ final class HostileClientTest {
   @Test
   void rejectsTooManyFieldsBeforeParsing() {
     ByteString compares = ByteString.copyFromUtf8("\n\0".repeat(1_000_000));
-    assertEquals(
-        KvError.TOO_LARGE.text(),
-        send(member.anonymous, "KV/Txn", field(2, field(4, compares).toByteString())).error());
+    String error =
+        KvError.TOO_LARGE.text()
+            + ": it has more than \\d+ fields; split it, or raise --memory-budget-bytes";
+    assertThat(send(member.anonymous, "KV/Txn", field(2, field(4, compares).toByteString())).error())
+        .matches(error);
     Message packedFilters = field(1, field(5, compares).toByteString());
-    assertEquals(
-        KvError.TOO_LARGE.text(), send(member.anonymous, "Watch/Watch", packedFilters).error());
+    assertThat(send(member.anonymous, "Watch/Watch", packedFilters).error()).matches(error);
     String json = "{\"x\":[" + "{},".repeat(500_000) + "0]}";
     for (String path : List.of("/v3/kv/txn", "/v3/watch", "/balsa/members/add")) {
-      assertEquals(
-          KvError.TOO_LARGE.text(), member.anonymous.http("POST", path, json).error(), path);
+      assertThat(member.anonymous.http("POST", path, json).error()).as(path).matches(error);
     }
   }
 

@@ -153,7 +153,7 @@ class ClusterChangeTest {
             replies.add(
                 served.post("/v3/cluster/member/promote", "{\"ID\":" + learner + "}").body()));
       }
-      assertThat(replies.take()).contains("too many requests");
+      assertThat(replies.take()).contains("16 membership changes are already pending");
       assertThat(replies).isEmpty();
       Await.until(
           "all have ended",

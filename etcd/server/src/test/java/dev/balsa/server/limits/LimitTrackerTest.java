@@ -11,6 +11,16 @@ import org.junit.jupiter.api.Test;
 
 class LimitTrackerTest {
   @Test
+  void namesWhatCapsALimitBesidesItsFlag() {
+    List<String> logged = new ArrayList<>();
+    LimitTracker limits = new LimitTracker(() -> 0, logged::add);
+    limits.reached(Limit.CONNECTIONS, "a", "closed a connection");
+    limits.reached(Limit.SCANNED_KEYS, "a", "rejected a request");
+    assertThat(logged.getFirst()).contains("--max-connections", "--memory-budget-bytes");
+    assertThat(logged.getLast()).contains("--max-scanned-keys, capped by 2000000 for a write");
+  }
+
+  @Test
   void onlyTheSameActionAtTheSameLimitSuppressesAMessage() {
     List<String> lines = new ArrayList<>();
     LimitTracker tracker = new LimitTracker(() -> 0, lines::add);

@@ -177,7 +177,7 @@ final class RequestsTarget implements FuzzTarget {
       Message.Builder builder = type.newBuilderForType();
       json.read(content.slice(0, json.objectEnd(content, 0)), builder);
       return builder.build();
-    } catch (IOException | KvException rejected) {
+    } catch (IOException | KvException | ApiException rejected) {
       return null;
     }
   }
