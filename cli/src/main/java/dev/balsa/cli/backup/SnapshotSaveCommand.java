@@ -50,7 +50,7 @@ public final class SnapshotSaveCommand implements Callable<Integer> {
       paramLabel = "N",
       description =
           "Write snapshot-TIME.db in the directory, and then delete all but the newest N "
-              + "such files.")
+              + "such files, except those with a higher revision than the new one.")
   private @Nullable Integer keep;
 
   @Mixin private EndpointOptions endpoints;

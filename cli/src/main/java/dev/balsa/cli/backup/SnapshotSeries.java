@@ -2,6 +2,7 @@ package dev.balsa.cli.backup;
 
 import dev.balsa.log.Disk;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.server.migration.EtcdImport;
 import dev.balsa.server.migration.SnapshotDownload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,6 +36,7 @@ record SnapshotSeries(Path directory, int keep) {
 
   /**
    * Deletes the oldest snapshots and interrupted downloads, and returns the remaining snapshots.
+   * One with a higher revision than the new one remains, because the cluster has lost its data.
    *
    * @param saved the new snapshot, which is retained even if the clock has moved backward
    */
@@ -44,10 +46,21 @@ record SnapshotSeries(Path directory, int keep) {
       disk.delete(partial.getFileName().toString());
     }
     List<Path> others = matching(NAME).stream().filter(each -> !each.equals(saved)).toList();
+    long revision = EtcdImport.revisionOf(saved);
     for (Path old : others.subList(0, Math.max(0, others.size() - (keep - 1)))) {
-      disk.delete(old.getFileName().toString());
+      if (!isAhead(old, revision)) {
+        disk.delete(old.getFileName().toString());
+      }
     }
     return matching(NAME);
+  }
+
+  private static boolean isAhead(Path snapshot, long revision) {
+    try {
+      return EtcdImport.revisionOf(snapshot) > revision;
+    } catch (IOException unusable) {
+      return false;
+    }
   }
 
   private List<Path> matching(String pattern) throws IOException {

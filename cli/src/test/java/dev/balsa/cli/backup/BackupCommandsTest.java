@@ -286,6 +286,28 @@ class BackupCommandsTest {
   }
 
   @Test
+  @SystemTest
+  void snapshotOfClusterThatHasLostItsDataReplacesNoGoodOne() throws IOException {
+    Path backups = Files.createDirectory(directory.resolve("backups"));
+    Path good = backups.resolve("snapshot-20010101T000000Z.db");
+    Path replaceable = backups.resolve("snapshot-20010102T000000Z.db");
+    try (Fixture member = Fixture.start(directory.resolve("data"))) {
+      String at = "--endpoints=127.0.0.1:" + member.ports.get(1);
+      Run.client("snapshot", "save", replaceable.toString(), at);
+      member.run("put", "k", "saved");
+      Run.client("snapshot", "save", good.toString(), at);
+    }
+    assertThat(replaceable).exists();
+    try (Fixture empty = Fixture.start(directory.resolve("empty"))) {
+      String at = "--endpoints=127.0.0.1:" + empty.ports.get(1);
+      assertThat(Run.client("snapshot", "save", path("backups"), "--keep=1", at).out())
+          .contains("Kept " + good);
+    }
+    assertThat(backups.toFile().list()).hasSize(2);
+    assertThat(replaceable).doesNotExist();
+  }
+
+  @Test
   void snapshotSaveRejectsAmbiguousArguments() {
     rejected(ExitCode.USAGE, "add --keep", "snapshot", "save", path(""));
     rejected(ExitCode.USAGE, "existing directory", "snapshot", "save", path("a"), "--keep=1");

@@ -12,6 +12,8 @@ import dev.balsa.testing.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +93,23 @@ class PeerStoreTest {
     assertThat(first).doesNotExist();
     assertThat(second).doesNotExist();
     assertThat(foreign).exists();
+  }
+
+  @Test
+  void keepsReplacedDataThatTheJoinedClusterNeverHad() throws Exception {
+    List<Path> archives = new ArrayList<>();
+    for (long formedId : new long[] {4, 5}) {
+      try (DataDirectory directory = DataDirectory.open(temp, 7, 3, Bootstrap.JOINING)) {
+        directory.joined(formedId);
+      }
+      archives.add(DataDirectory.setAside(temp));
+    }
+    try (DataDirectory directory = DataDirectory.open(temp, 7, 3, Bootstrap.JOINING)) {
+      directory.joined(5);
+      startAndStop(directory);
+    }
+    assertThat(archives.getFirst()).isNotEmptyDirectory();
+    assertThat(archives.getLast()).doesNotExist();
   }
 
   private static void startAndStop(DataDirectory directory) {

@@ -165,14 +165,16 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
 
   /**
    * Deletes the data that was {@linkplain #setAside set aside}, if this member is a replacement
-   * that has {@linkplain #joined joined} its cluster. Thread-safe.
+   * that has {@linkplain #joined joined} its cluster. The data of an earlier cluster is kept.
+   * Thread-safe.
    *
    * @return the deleted subdirectories
    * @throws IOException if an I/O error occurs; the call may be retried
    */
   public List<Path> deleteReplacedData() throws IOException {
-    boolean isAccepted = MemberId.isSuccessor(identity().memberId()) && identity().formedId() != 0;
-    return isAccepted ? DirectoryArchive.deleteAll(directory) : List.of();
+    long formedId = identity().formedId();
+    boolean isAccepted = MemberId.isSuccessor(identity().memberId()) && formedId != 0;
+    return isAccepted ? DirectoryArchive.deleteReplaced(directory, formedId) : List.of();
   }
 
   /** Returns this member's identity, including the current boot counter. */

@@ -1,5 +1,6 @@
 package dev.balsa.log.directory;
 
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.disk.StrictFiles;
 import dev.balsa.log.segments.SegmentHeader;
@@ -14,6 +15,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -71,13 +73,31 @@ final class DirectoryArchive {
     return archive;
   }
 
-  /** Deletes the subdirectories that {@link #setAside} has created, and returns them. */
-  static List<Path> deleteAll(Path directory) throws IOException {
+  /**
+   * Deletes the subdirectories that {@link #setAside} has created, unless they are known to hold
+   * the data of another cluster, and returns them. A cluster that was formed or restored again does
+   * not have that data, so it may be the only copy.
+   */
+  static List<Path> deleteReplaced(Path directory, long formedId) throws IOException {
+    return delete(directory, archive -> List.of(0L, formedId).contains(formedId(archive)));
+  }
+
+  private static long formedId(Path archive) {
+    try {
+      StoredMember member = StoredMember.at(archive, ClusterLevel.LATEST);
+      return member == null ? 0 : member.identity().formedId();
+    } catch (DataDirectoryException damaged) {
+      return 0;
+    }
+  }
+
+  private static List<Path> delete(Path directory, Predicate<Path> isDisposable) throws IOException {
     List<Path> archives;
     try (Stream<Path> files = Files.list(directory)) {
       archives =
           files
               .filter(file -> String.valueOf(file.getFileName()).matches(DIRECTORY + "[0-9]+"))
+              .filter(isDisposable)
               .toList();
     }
     for (Path archive : archives) {
@@ -87,7 +107,7 @@ final class DirectoryArchive {
   }
 
   static boolean deleteOwnFiles(Path directory) throws IOException {
-    boolean found = !deleteAll(directory).isEmpty();
+    boolean found = !delete(directory, archive -> true).isEmpty();
     FileDisk disk = FileDisk.at(directory.toRealPath());
     for (String name : disk.list()) {
       if (isData(name) || name.equals(MARK) || name.equals(DirectoryLock.NAME)) {

@@ -23,6 +23,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.ToLongFunction;
 
 /** Builds a store from an etcd snapshot, preserving its revisions. Not thread-safe. */
@@ -85,6 +86,30 @@ public final class EtcdImport {
     } catch (InvalidProtocolBufferException | IllegalArgumentException | ArithmeticException e) {
       throw new CorruptBackupException(
           path, "it contains an invalid record (" + e.getMessage() + ")");
+    }
+  }
+
+  /**
+   * Returns the revision of a snapshot, without checking its content.
+   *
+   * @throws CorruptBackupException if the file is not an etcd snapshot
+   */
+  public static long revisionOf(Path path) throws IOException {
+    try (FileChannel file = FileChannel.open(path)) {
+      BboltReader buckets = new BboltReader(path, file);
+      LongAccumulator highest = new LongAccumulator(Math::max, 1);
+      buckets.forEach(KeyBucket.NAME, (key, value) -> highest.accumulate(EtcdSchema.number(key)));
+      // A compaction may have removed the last version.
+      buckets.forEach(
+          EtcdSchema.META,
+          (key, value) -> {
+            if (key.equals(EtcdSchema.SCHEDULED_COMPACTION)) {
+              highest.accumulate(EtcdSchema.number(value));
+            }
+          });
+      return highest.get();
+    } catch (IllegalArgumentException e) {
+      throw new CorruptBackupException(path, "it contains an invalid revision");
     }
   }
 
