@@ -91,7 +91,8 @@ final class DirectoryArchive {
     }
   }
 
-  private static List<Path> delete(Path directory, Predicate<Path> isDisposable) throws IOException {
+  private static List<Path> delete(Path directory, Predicate<Path> isDisposable)
+      throws IOException {
     List<Path> archives;
     try (Stream<Path> files = Files.list(directory)) {
       archives =

@@ -75,8 +75,8 @@ public final class HttpPort implements AutoCloseable {
 
   /**
    * The unsent data at which a socket accepts no more. Linux would otherwise buffer megabytes for
-   * each client that does not read, which count toward a container's limit.
-   * Unlike a small send buffer, this does not limit the data in flight.
+   * each client that does not read, which count toward a container's limit. Unlike a small send
+   * buffer, this does not limit the data in flight.
    */
   static final long UNSENT_BYTES_MAX = 64 << 10;
 

@@ -56,7 +56,8 @@ final class HostileClientTest {
     String error =
         KvError.TOO_LARGE.text()
             + ": it has more than \\d+ fields; split it, or raise --memory-budget-bytes";
-    assertThat(send(member.anonymous, "KV/Txn", field(2, field(4, compares).toByteString())).error())
+    assertThat(
+            send(member.anonymous, "KV/Txn", field(2, field(4, compares).toByteString())).error())
         .matches(error);
     Message packedFilters = field(1, field(5, compares).toByteString());
     assertThat(send(member.anonymous, "Watch/Watch", packedFilters).error()).matches(error);
