@@ -28,7 +28,7 @@ final class ApplicationCode {
         .map(frame -> frame.getFileName() + ":" + frame.getLineNumber());
   }
 
-  /** Returns the class whose call to the JDK has led to {@link ThreadScheduler}. */
+  /** Returns the class whose call to the JDK has led to {@link ThreadOwner}. */
   static String caller() {
     return STACK
         .walk(frames ->

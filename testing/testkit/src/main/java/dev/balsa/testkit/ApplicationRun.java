@@ -154,7 +154,7 @@ public final class ApplicationRun {
    */
   public <T extends AutoCloseable> T closeOnKill(T resource) {
     Objects.requireNonNull(resource, "resource");
-    SimulatedProcess caller = ThreadScheduler.caller();
+    SimulatedProcess caller = ThreadOwner.currentProcess();
     hosts.stream().filter(host -> host.runs(caller)).forEach(host -> host.closeOnKill(resource));
     return resource;
   }
@@ -233,7 +233,7 @@ public final class ApplicationRun {
       hosts = hosts(cluster);
       var faults = new ApplicationFaults(cluster, faultRandom, hosts, observer, timeline);
       ThreadScheduler scheduler = cluster.scheduler();
-      scheduler.supervise(
+      scheduler.supervision().start(
           timeline,
           process -> {
             localInvariants.forEach(each -> require(each, observer, scheduler));

@@ -12,9 +12,10 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Diverts what the threads of {@linkplain ThreadScheduler#supervise supervised} processes print or
+ * Diverts what the threads of {@linkplain Supervision supervised} processes print or
  * log. Logging frameworks end in {@code java.util.logging} or on the console, so none needs an
  * adapter. The output of all other threads is unaffected.
  */
@@ -32,7 +33,7 @@ final class OutputCapture implements AutoCloseable {
     if (openCaptures++ > 0) {
       return;
     }
-    AsyncLogger.writeDirectlyIf(() -> ThreadScheduler.output() != null);
+    AsyncLogger.writeDirectlyIf(() -> receiver() != null);
     PrintStream out = System.out;
     PrintStream err = System.err;
     System.setOut(new PrintStream(new Lines(out), true, out.charset()));
@@ -46,8 +47,21 @@ final class OutputCapture implements AutoCloseable {
     }
   }
 
+  /** Returns the receiver of the calling thread's output, or null if it is not supervised. */
+  static @Nullable Consumer<String> receiver() {
+    ThreadOwner owner = ThreadOwner.current();
+    Timeline timeline = owner == null ? null : owner.scheduler().supervision().timeline();
+    if (owner == null || timeline == null) {
+      return null;
+    }
+    // A thread that steps the simulation runs the code of any member.
+    return owner.scheduler().isStepping() || owner.scheduler().isOver()
+        ? line -> {}
+        : line -> timeline.print(owner.process(), line);
+  }
+
   private static boolean divert(LogRecord record) {
-    Consumer<String> output = ThreadScheduler.output();
+    Consumer<String> output = receiver();
     if (output != null) {
       Throwable thrown = record.getThrown();
       output.accept(
@@ -82,7 +96,7 @@ final class OutputCapture implements AutoCloseable {
 
     @Override
     public void write(byte[] bytes, int offset, int length) {
-      Consumer<String> output = ThreadScheduler.output();
+      Consumer<String> output = receiver();
       if (output == null) {
         console.write(bytes, offset, length);
         return;

@@ -43,7 +43,7 @@ final class SimulatedThreads implements ApplicationThreads {
 
   @Override
   public long nanos() {
-    scheduler.checkCaller(member); // a request reads the clock before it touches the simulation
+    scheduler.supervision().checkCaller(member); // a request reads the clock before it touches the simulation
     return member.clockNanos();
   }
 
@@ -57,7 +57,7 @@ final class SimulatedThreads implements ApplicationThreads {
           new AssertionError(
               member.name()
                   + " reads the clock in a loop, where no simulated time passes; call balsa.sleep in it"));
-      scheduler.throwFailure();
+      scheduler.ending().throwFailure();
       throw new ThreadScheduler.Ended();
     }
     return START.plusNanos(nowNanos + wallOffsetNanos).toEpochMilli();
@@ -65,12 +65,12 @@ final class SimulatedThreads implements ApplicationThreads {
 
   @Override
   public void onThrown(Throwable failure) {
-    scheduler.onThrown(member, failure);
+    scheduler.supervision().onThrown(member, failure);
   }
 
   @Override
   public void onHoldReported() {
-    scheduler.onHoldReported();
+    scheduler.supervision().onHoldReported();
   }
 
   @Override
@@ -81,7 +81,7 @@ final class SimulatedThreads implements ApplicationThreads {
   @Override
   public boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
     NonBlocking.check();
-    member.checkRuns(ThreadScheduler.isOwn());
+    member.checkRuns(ThreadOwner.exists());
     return scheduler.await(member, future, nanos);
   }
 

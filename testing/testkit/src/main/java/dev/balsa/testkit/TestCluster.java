@@ -519,6 +519,6 @@ public final class TestCluster implements AutoCloseable {
   @Override
   public void close() {
     members.scheduler.end();
-    members.scheduler.throwFailure();
+    members.scheduler.ending().throwFailure();
   }
 }

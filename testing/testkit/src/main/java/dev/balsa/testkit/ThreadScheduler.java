@@ -1,6 +1,5 @@
 package dev.balsa.testkit;
 
-import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.internal.threads.Uninterruptibly;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.SimMachine;
@@ -17,11 +16,7 @@ import java.util.SplittableRandom;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,32 +57,6 @@ final class ThreadScheduler {
     }
   }
 
-  /** Counts how often the thread has been told to end. */
-  private record Owner(ThreadScheduler scheduler, SimulatedProcess process, AtomicInteger ends) {}
-
-  private record Supervisor(
-      Thread test,
-      Timeline timeline,
-      Consumer<SimulatedProcess> onWait,
-      Predicate<SimulatedProcess> onHold) {}
-
-  /** The process that owns the current thread, or null for test threads. */
-  private static final ThreadLocal<@Nullable Owner> OWNER =
-      new InheritableThreadLocal<>() {
-        // A new thread fails the test only if it calls Balsa, because a logger may start one.
-        @Override
-        protected @Nullable Owner childValue(@Nullable Owner parent) {
-          Consumer<String> output = output();
-          if (output != null) {
-            output.accept(
-                "("
-                    + ApplicationCode.caller()
-                    + " creates a thread that runs outside the simulation)");
-          }
-          return null;
-        }
-      };
-
   private final World world;
   private final SplittableRandom ids = new SplittableRandom(1);
 
@@ -99,99 +68,39 @@ final class ThreadScheduler {
   /** Threads that were stopped outside a wait. They may hold Java locks, so they continue first. */
   private final Map<SimulatedProcess, Thread> preempted = new HashMap<>();
 
-  private volatile @Nullable Supervisor supervisor;
+  private final Supervision supervision = new Supervision(this);
+  private final Ending ending = new Ending();
   private @Nullable Thread current = Thread.currentThread();
-  private volatile boolean isInside;
-  private volatile boolean isOver;
 
-  /** A failure of the simulation on a member's thread, which the test has not seen yet. */
-  private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+  /** Whether the current thread is stepping the simulation instead of running its own code. */
+  private volatile boolean isStepping;
 
   /** Creates a scheduler whose current thread is the caller. */
   ThreadScheduler(World world) {
     this.world = world;
   }
 
-  /**
-   * Reports what the threads of all processes do from now on. Those of a killed process are no
-   * longer unwound before the end, because their {@code finally} blocks would outlive it.
-   *
-   * @param timeline receives their exceptions, and the lines that {@link OutputCapture} diverts
-   * @param onWait is called by a thread that is about to wait or to end; it must not wait itself
-   * @param onHold is called by a thread that is about to learn of a hold, and returns whether the
-   *     test has to run first; it must not wait
-   */
-  void supervise(
-      Timeline timeline, Consumer<SimulatedProcess> onWait, Predicate<SimulatedProcess> onHold) {
-    supervisor = new Supervisor(Thread.currentThread(), timeline, onWait, onHold);
+  Supervision supervision() {
+    return supervision;
   }
 
-  /** Returns the receiver of the calling thread's output, or null if it is not supervised. */
-  static @Nullable Consumer<String> output() {
-    Owner owner = OWNER.get();
-    Supervisor supervisor = owner == null ? null : owner.scheduler().supervisor;
-    if (owner == null || supervisor == null) {
-      return null;
-    }
-    // A thread that steps the simulation runs the code of any member.
-    return owner.scheduler().isInside || owner.scheduler().isOver
-        ? line -> {}
-        : line -> supervisor.timeline().print(owner.process(), line);
+  Ending ending() {
+    return ending;
   }
 
-  private void beforeWait() {
-    Owner owner = OWNER.get();
-    Supervisor present = supervisor;
-    if (owner != null && present != null && !isOver) {
-      NonBlocking.run("a property", () -> present.onWait().accept(owner.process()));
-    }
+  boolean isStepping() {
+    return isStepping;
   }
 
-  /** Lets the supervisor stop the calling thread, which is about to learn of a hold. */
-  void onHoldReported() {
-    SimulatedProcess process = caller();
-    Supervisor present = supervisor;
-    if (process == null || present == null || isInside || isOver || NonBlocking.isActive()) {
-      return;
+  /** Lets the other runnable threads go first, except for those of the calling thread's process. */
+  void preempt(SimulatedProcess process) {
+    synchronized (this) {
+      preempted.put(process, Thread.currentThread());
     }
-    if (present.onHold().test(process)) {
-      synchronized (this) {
-        preempted.put(process, Thread.currentThread());
-      }
-      Uninterruptibly.await(() -> await(process, new CompletableFuture<>(), 0));
-      synchronized (this) {
-        preempted.remove(process);
-      }
+    Uninterruptibly.await(() -> await(process, new CompletableFuture<>(), 0));
+    synchronized (this) {
+      preempted.remove(process);
     }
-  }
-
-  /** Reports what a task of a process has thrown. A failed assertion fails a supervised run. */
-  void onThrown(SimulatedProcess process, Throwable thrown) {
-    Supervisor present = supervisor;
-    if (present == null || isOver || thrown instanceof InterruptedException) {
-      return;
-    }
-    if (thrown instanceof AssertionError) {
-      fail(new AssertionError(process.name() + " failed with " + thrown, thrown));
-    } else {
-      present.timeline().thrown(process, thrown);
-    }
-  }
-
-  /** Fails a supervised run if a process has started the calling thread itself. */
-  void checkCaller(SimulatedProcess process) {
-    Supervisor present = supervisor;
-    if (present != null && !isOwn() && !present.test().equals(Thread.currentThread())) {
-      fail(
-          new AssertionError(
-              process.name()
-                  + " calls Balsa on a thread outside the simulation; use app.executor or balsa.async"));
-      throw new Ended();
-    }
-  }
-
-  private boolean isAbandoned(@Nullable SimulatedProcess process) {
-    return supervisor != null && process != null && !process.isAlive() && !isOver;
   }
 
   /**
@@ -205,7 +114,7 @@ final class ThreadScheduler {
     try {
       return awaitInTurn(member, future, nanos);
     } catch (Ended ended) {
-      Owner owner = OWNER.get();
+      ThreadOwner owner = ThreadOwner.current();
       if (owner != null && owner.ends().incrementAndGet() > ENDS_MAX) {
         parkForever();
       }
@@ -226,16 +135,16 @@ final class ThreadScheduler {
       @Nullable SimulatedProcess member, CompletableFuture<?> future, long nanos)
       throws InterruptedException {
     if (member != null) {
-      checkCaller(member);
+      supervision.checkCaller(member);
     }
     if (!future.isDone()) {
-      beforeWait();
+      supervision.beforeWait();
     }
     enter();
     if (future.isDone()) {
       return true;
     }
-    boolean isOwn = isOwn();
+    boolean isOwn = ThreadOwner.exists();
     if (member != null) {
       member.checkAlive(isOwn);
     }
@@ -246,7 +155,7 @@ final class ThreadScheduler {
     synchronized (this) {
       waiting.add(applicationThread);
     }
-    isInside = true;
+    isStepping = true;
     // Completing this removes the wait from a future that outlives it.
     CompletableFuture<Boolean> left = new CompletableFuture<>();
     try {
@@ -262,16 +171,13 @@ final class ThreadScheduler {
       }
       stepUntilScheduled(applicationThread);
     } finally {
-      isInside = false;
+      isStepping = false;
       synchronized (this) {
         waiting.remove(applicationThread);
       }
       left.complete(true);
     }
-    if (isOver) {
-      throwFailure();
-      throw new Ended();
-    }
+    ending.check();
     if (member != null) {
       member.checkAlive(isOwn);
     }
@@ -312,17 +218,6 @@ final class ThreadScheduler {
     return exited.contains(thread) || !thread.isAlive();
   }
 
-  /** Returns whether the calling thread belongs to a member rather than to the test. */
-  static boolean isOwn() {
-    return OWNER.get() != null;
-  }
-
-  /** Returns the process that owns the calling thread, or null for a thread of the test. */
-  static @Nullable SimulatedProcess caller() {
-    Owner owner = OWNER.get();
-    return owner == null ? null : owner.process();
-  }
-
   /** Returns whether a thread belongs to a process of this simulation. */
   synchronized boolean isOwn(Thread thread) {
     return started.contains(thread);
@@ -334,7 +229,7 @@ final class ThreadScheduler {
   }
 
   boolean isOver() {
-    return isOver;
+    return ending.isOver();
   }
 
   /** Returns the next ID of a deterministic sequence. */
@@ -361,15 +256,12 @@ final class ThreadScheduler {
     Thread thread = Thread.currentThread();
     for (int looks = 0; ; ) {
       synchronized (this) {
-        if (isOver) {
-          throwFailure();
-          throw new Ended();
-        }
+        ending.check();
         if (current == null || current.equals(thread)) {
           current = thread;
           return;
         }
-        looks = isInside || !isWaiting(current) ? 0 : looks + 1;
+        looks = isStepping || !isWaiting(current) ? 0 : looks + 1;
         if (looks >= POLLS) {
           current = thread;
           return;
@@ -396,7 +288,7 @@ final class ThreadScheduler {
             .unstarted(() -> run(member, made, task));
     made.of(thread);
     synchronized (this) {
-      if (!isOver && !isAbandoned(member)) {
+      if (!isOver() && !supervision.isAbandoned(member)) {
         started.add(thread);
         made.wake();
         ready.add(made);
@@ -408,11 +300,11 @@ final class ThreadScheduler {
 
   private void run(SimulatedProcess process, ApplicationThread me, Runnable task) {
     awaitTurn(me);
-    OWNER.set(new Owner(this, process, new AtomicInteger()));
+    ThreadOwner.assign(this, process);
     try {
-      if (!isOver) {
+      if (!isOver()) {
         task.run();
-        beforeWait();
+        supervision.beforeWait();
       }
     } catch (Ended e) {
       // Exit silently, as if the process had been killed.
@@ -426,9 +318,9 @@ final class ThreadScheduler {
     synchronized (this) {
       exited.add(Thread.currentThread());
     }
-    isInside = true;
+    isStepping = true;
     wakeNodes();
-    while (!isOver) {
+    while (!isOver()) {
       synchronized (this) {
         ApplicationThread next = pollReady();
         if (next != null || waiting.isEmpty()) {
@@ -487,7 +379,7 @@ final class ThreadScheduler {
   }
 
   private void giveTurn(@Nullable ApplicationThread next) {
-    isInside = false;
+    isStepping = false;
     current = next == null ? null : next.thread();
     if (next != null) {
       next.giveTurn();
@@ -516,7 +408,7 @@ final class ThreadScheduler {
       }
       world.step();
     } catch (RuntimeException | AssertionError e) {
-      if (!isOwn()) {
+      if (!ThreadOwner.exists()) {
         throw e;
       }
       fail(e);
@@ -526,20 +418,8 @@ final class ThreadScheduler {
 
   /** Ends the simulation with a failure that the test then throws, unless it is already over. */
   void fail(Throwable cause) {
-    synchronized (this) {
-      if (isOver) {
-        return;
-      }
-      failure.compareAndSet(null, cause);
-    }
-    end();
-  }
-
-  /** Throws the failure that ended the simulation, once, on a thread of the test. */
-  void throwFailure() {
-    Throwable thrown = isOwn() ? null : failure.getAndSet(null);
-    if (thrown != null) {
-      throw new AssertionError(thrown.getMessage(), thrown);
+    if (!isOver()) {
+      end(cause);
     }
   }
 
@@ -555,11 +435,11 @@ final class ThreadScheduler {
 
   /** Makes a thread runnable, as soon as its member is not paused. */
   private void wake(ApplicationThread thread) {
-    if (isAbandoned(thread.member)) {
+    if (supervision.isAbandoned(thread.member)) {
       return;
     }
     long goesOnNanos = thread.member == null ? 0 : thread.member.pausedUntilNanos();
-    if (goesOnNanos > world.nowNanos() && !isOver) {
+    if (goesOnNanos > world.nowNanos() && !isOver()) {
       world.at(goesOnNanos, () -> wake(thread));
       return;
     }
@@ -574,7 +454,7 @@ final class ThreadScheduler {
   void ended(SimulatedProcess member) {
     List<ApplicationThread> ended;
     synchronized (this) {
-      if (isAbandoned(member)) {
+      if (supervision.isAbandoned(member)) {
         ready.stream().filter(each -> member.equals(each.member)).forEach(waiting::add);
         ready.removeIf(each -> member.equals(each.member));
       }
@@ -585,9 +465,13 @@ final class ThreadScheduler {
 
   /** Terminates all waiting threads. */
   void end() {
+    end(null);
+  }
+
+  private void end(@Nullable Throwable cause) {
     Set<ApplicationThread> left;
     synchronized (this) {
-      isOver = true;
+      ending.end(cause);
       left = new HashSet<>(waiting);
       left.addAll(ready);
     }
