@@ -13,6 +13,7 @@ import dev.balsa.lab.page.Observation;
 import dev.balsa.lab.page.ObservedMember;
 import dev.balsa.lab.page.PageServer;
 import dev.balsa.lab.page.Recording;
+import dev.balsa.net.HostPort;
 import dev.balsa.server.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -158,7 +159,7 @@ final class PageCommand implements Callable<Integer> {
   private ClusterEvents follow() throws IOException {
     ClusterSearch found = ClusterSearch.among(endpoints.addresses(), endpoints::memberClient);
     Map<String, String> clusters = new LinkedHashMap<>();
-    found.clusters().forEach((port, cluster) -> clusters.put(EndpointOptions.text(port), cluster));
+    found.clusters().forEach((port, cluster) -> clusters.put(HostPort.format(port), cluster));
     EndpointOptions.rejectDifferentClusters(clusters);
     String silent = String.join("\n", found.unreachable().values());
     if (found.members().isEmpty()) {

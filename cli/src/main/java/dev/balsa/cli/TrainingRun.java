@@ -1,6 +1,5 @@
 package dev.balsa.cli;
 
-import dev.balsa.cli.client.EndpointOptions;
 import dev.balsa.cli.server.Flags;
 import dev.balsa.cli.server.ServerFlags;
 import dev.balsa.cli.server.ServerLog;
@@ -10,6 +9,7 @@ import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
 import dev.balsa.etcd.rpc.StatusRequest;
 import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.faults.FileTrees;
+import dev.balsa.net.HostPort;
 import dev.balsa.server.Server;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -64,7 +64,7 @@ public final class TrainingRun {
         EtcdClient client = new EtcdClient(server.clientAddress())) {
       server.awaitReady();
       server.member().raftNode().takeSnapshot().join();
-      String endpoints = "--endpoints=" + EndpointOptions.text(server.clientAddress());
+      String endpoints = "--endpoints=" + HostPort.format(server.clientAddress());
       Main.commandLine("put").execute("put", endpoints, "key", "value");
       Main.commandLine("get").execute("get", endpoints, "key");
       Main.commandLine("status").execute("status", endpoints);

@@ -67,7 +67,7 @@ public record Member(long id, String host, int port, List<String> alternates) {
    * addresses follow, separated by commas.
    */
   public String address() {
-    String first = (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
+    String first = HostPort.format(host, port);
     return alternates.isEmpty() ? first : first + "," + String.join(",", alternates);
   }
 }

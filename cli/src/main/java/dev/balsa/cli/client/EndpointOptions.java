@@ -262,10 +262,4 @@ public final class EndpointOptions {
               + ". List only the members of one cluster in --endpoints.");
     }
   }
-
-  /** Formats an address as {@code HOST:PORT}. */
-  public static String text(InetSocketAddress address) {
-    String host = address.getHostString();
-    return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
-  }
 }

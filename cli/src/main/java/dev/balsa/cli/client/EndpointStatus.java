@@ -6,6 +6,7 @@ import dev.balsa.etcd.admin.MemberStatusRequest;
 import dev.balsa.etcd.client.AdminRpc;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.net.HostPort;
 import dev.balsa.server.ExitCode;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -54,7 +55,7 @@ sealed interface EndpointStatus {
     Map<String, String> clusters = new LinkedHashMap<>();
     for (EndpointStatus each : all) {
       if (each instanceof Responded member) {
-        clusters.put(EndpointOptions.text(member.address()), member.status().getCluster());
+        clusters.put(HostPort.format(member.address()), member.status().getCluster());
         if (member.status().getLeader() != 0) {
           led.add(member);
         }

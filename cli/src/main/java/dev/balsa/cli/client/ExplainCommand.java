@@ -10,6 +10,7 @@ import dev.balsa.etcd.client.AdminRpc;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.net.HostPort;
 import dev.balsa.server.ExitCode;
 import dev.balsa.server.transport.AdminJson;
 import java.io.PrintWriter;
@@ -60,7 +61,7 @@ public final class ExplainCommand implements Callable<Integer> {
             client.call(AdminRpc.EXPLAIN, ExplainRequest.getDefaultInstance());
         MemberStatus status =
             client.call(AdminRpc.STATUS, MemberStatusRequest.getDefaultInstance());
-        clusters.put(EndpointOptions.text(address), status.getCluster());
+        clusters.put(HostPort.format(address), status.getCluster());
         if (json) {
           out.println(AdminJson.write(explanation));
         } else {
@@ -68,15 +69,15 @@ public final class ExplainCommand implements Callable<Integer> {
               "Member "
                   + MemberId.text(explanation.getMember())
                   + ", client address "
-                  + EndpointOptions.text(address));
+                  + HostPort.format(address));
           explanation.getLinesList().forEach(line -> out.println("  " + line));
         }
       } catch (ClientException silent) {
-        String problem = EndpointOptions.text(address) + ": " + silent.reason();
+        String problem = HostPort.format(address) + ": " + silent.reason();
         out.println(
             json
                 ? new JsonWriter()
-                    .text("endpoint", EndpointOptions.text(address))
+                    .text("endpoint", HostPort.format(address))
                     .text("error", problem)
                     .end()
                 : "No response from " + problem);

@@ -16,6 +16,7 @@ import dev.balsa.etcd.client.AdminRpc;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
+import dev.balsa.log.ControlCharacters;
 import dev.balsa.server.ExitCode;
 import dev.balsa.server.ShutdownHooks;
 import dev.balsa.server.transport.AdminJson;
@@ -166,7 +167,7 @@ public final class MemberCommand {
             member.getKind(),
             address.isEmpty() ? "-" : address,
             member.getEtcdId(),
-            member.getEtcdName().isEmpty() ? "-" : member.getEtcdName().replaceAll("\\p{Cc}", "?"));
+            member.getEtcdName().isEmpty() ? "-" : ControlCharacters.mask(member.getEtcdName()));
       }
       table.print(out);
       if (membership.getChanging()) {

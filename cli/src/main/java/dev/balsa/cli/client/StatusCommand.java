@@ -7,6 +7,7 @@ import dev.balsa.core.json.JsonWriter;
 import dev.balsa.etcd.admin.MemberStatus;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.net.HostPort;
 import dev.balsa.server.ExitCode;
 import dev.balsa.server.transport.AdminJson;
 import java.io.PrintWriter;
@@ -77,7 +78,7 @@ public final class StatusCommand implements Callable<Integer> {
             "LEVEL",
             "HEARD");
     for (EndpointStatus found : all) {
-      String endpoint = EndpointOptions.text(found.address());
+      String endpoint = HostPort.format(found.address());
       switch (found) {
         case Failed(_, ClientException failure) -> table.add(endpoint, "-", failure.reason());
         case Responded(_, MemberStatus status) ->
@@ -115,7 +116,7 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private static String json(EndpointStatus found) {
-    JsonWriter object = new JsonWriter().text("endpoint", EndpointOptions.text(found.address()));
+    JsonWriter object = new JsonWriter().text("endpoint", HostPort.format(found.address()));
     return switch (found) {
       case Failed(_, ClientException failure) -> object.text("error", failure.reason()).end();
       case Responded(_, MemberStatus status) ->

@@ -1,5 +1,6 @@
 package dev.balsa.cli.output;
 
+import dev.balsa.lab.screen.Columns;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,7 @@ public final class TextTable {
   private int width(int column) {
     return rows.stream()
         .filter(row -> row.size() > column + 1 || row.size() == rows.getFirst().size())
-        .mapToInt(row -> row.get(column).length())
+        .mapToInt(row -> Columns.width(row.get(column)))
         .max()
         .orElseThrow();
   }
@@ -58,24 +59,6 @@ public final class TextTable {
   }
 
   private static void print(PrintWriter out, List<List<String>> rows) {
-    int[] widths = new int[rows.getFirst().size()];
-    for (List<String> row : rows) {
-      for (int i = 0; i < row.size(); i++) {
-        // The last cell of a row may be a long message, so it does not affect the column width.
-        if (i < row.size() - 1) {
-          widths[i] = Math.max(widths[i], row.get(i).length());
-        }
-      }
-    }
-    for (List<String> row : rows) {
-      StringBuilder line = new StringBuilder();
-      for (int i = 0; i < row.size(); i++) {
-        line.append(row.get(i));
-        if (i < row.size() - 1) {
-          line.repeat(' ', widths[i] - row.get(i).length() + 2);
-        }
-      }
-      out.println(line);
-    }
+    Columns.align(rows).forEach(out::println);
   }
 }

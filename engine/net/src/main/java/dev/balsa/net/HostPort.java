@@ -14,8 +14,13 @@ public final class HostPort {
   /** Returns an address in this form, with the host name if it has one. No name is looked up. */
   public static String format(SocketAddress address) {
     return address instanceof InetSocketAddress inet
-        ? NetUtil.toSocketAddressString(inet.getHostString(), inet.getPort())
+        ? format(inet.getHostString(), inet.getPort())
         : address.toString();
+  }
+
+  /** Returns the address of a host, which may be an IPv6 address without brackets. */
+  public static String format(String host, int port) {
+    return NetUtil.toSocketAddressString(host, port);
   }
 
   /** Returns the host of an address, without brackets. */

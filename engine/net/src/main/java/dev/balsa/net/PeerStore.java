@@ -2,6 +2,7 @@ package dev.balsa.net;
 
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.Daemons;
+import dev.balsa.log.Uninterruptibly;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.FencedDirectory;
 import dev.balsa.log.directory.MemberId;
@@ -184,16 +185,9 @@ public final class PeerStore implements NetListener, AutoCloseable {
   public void close() {
     writer.shutdown();
     // An interrupted caller still waits, so that it can release the directory.
-    boolean interrupted = Thread.interrupted();
-    try {
-      if (!writer.awaitTermination(WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
-        LOG.log(Level.ERROR, "stopped waiting for the disk of " + directory.path());
-      }
-    } catch (InterruptedException again) {
-      interrupted = true;
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
+    if (!Uninterruptibly.await(
+        () -> writer.awaitTermination(WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS))) {
+      LOG.log(Level.ERROR, "stopped waiting for the disk of " + directory.path());
     }
   }
 

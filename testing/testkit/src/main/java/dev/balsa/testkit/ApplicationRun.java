@@ -233,13 +233,15 @@ public final class ApplicationRun {
       hosts = hosts(cluster);
       var faults = new ApplicationFaults(cluster, faultRandom, hosts, observer, timeline);
       ThreadScheduler scheduler = cluster.scheduler();
-      scheduler.supervision().start(
-          timeline,
-          process -> {
-            localInvariants.forEach(each -> require(each, observer, scheduler));
-            faults.onWait(process);
-          },
-          faults::onHold);
+      scheduler
+          .supervision()
+          .start(
+              timeline,
+              process -> {
+                localInvariants.forEach(each -> require(each, observer, scheduler));
+                faults.onWait(process);
+              },
+              faults::onHold);
       try {
         runProcesses(cluster, observer, faults, timeline);
       } finally {

@@ -15,9 +15,9 @@ import java.util.logging.SimpleFormatter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Diverts what the threads of {@linkplain Supervision supervised} processes print or
- * log. Logging frameworks end in {@code java.util.logging} or on the console, so none needs an
- * adapter. The output of all other threads is unaffected.
+ * Diverts what the threads of {@linkplain Supervision supervised} processes print or log. Logging
+ * frameworks end in {@code java.util.logging} or on the console, so none needs an adapter. The
+ * output of all other threads is unaffected.
  */
 final class OutputCapture implements AutoCloseable {
   private static final List<Runnable> RESTORATIONS = new ArrayList<>();

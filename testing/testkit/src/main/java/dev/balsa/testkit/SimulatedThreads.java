@@ -3,7 +3,7 @@ package dev.balsa.testkit;
 import dev.balsa.internal.threads.ApplicationFuture;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.NonBlocking;
-import dev.balsa.internal.threads.Uninterruptibly;
+import dev.balsa.log.Uninterruptibly;
 import dev.balsa.node.sessions.SessionTicker;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +43,9 @@ final class SimulatedThreads implements ApplicationThreads {
 
   @Override
   public long nanos() {
-    scheduler.supervision().checkCaller(member); // a request reads the clock before it touches the simulation
+    scheduler
+        .supervision()
+        .checkCaller(member); // a request reads the clock before it touches the simulation
     return member.clockNanos();
   }
 

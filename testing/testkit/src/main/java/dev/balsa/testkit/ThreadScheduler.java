@@ -1,6 +1,6 @@
 package dev.balsa.testkit;
 
-import dev.balsa.internal.threads.Uninterruptibly;
+import dev.balsa.log.Uninterruptibly;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;

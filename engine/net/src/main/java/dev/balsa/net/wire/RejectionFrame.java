@@ -3,6 +3,7 @@ package dev.balsa.net.wire;
 import dev.balsa.core.ByteReader;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.MalformedBytesException;
+import dev.balsa.log.ControlCharacters;
 import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.node.admission.Verdict;
 import io.netty.buffer.ByteBuf;
@@ -71,6 +72,6 @@ public record RejectionFrame(RejectionReason reason, String text, int level, lon
     }
     String text = in.bytes("rejection text", length).utf8();
     int level = in.octet("level of a rejection");
-    return new RejectionFrame(reason, text.replaceAll("\\p{Cc}", "?"), level, directoryId);
+    return new RejectionFrame(reason, ControlCharacters.mask(text), level, directoryId);
   }
 }

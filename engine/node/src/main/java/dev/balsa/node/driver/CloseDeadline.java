@@ -1,5 +1,6 @@
 package dev.balsa.node.driver;
 
+import dev.balsa.log.Uninterruptibly;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -13,25 +14,16 @@ final class CloseDeadline {
   static boolean await(CompletableFuture<?> future, int timeoutMillis) {
     long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     long startNanos = System.nanoTime();
-    boolean interrupted = false;
-    try {
-      while (true) {
-        try {
-          long leftNanos = timeoutNanos - (System.nanoTime() - startNanos);
-          future.get(Math.max(leftNanos, 0), TimeUnit.NANOSECONDS);
-          return true;
-        } catch (ExecutionException failed) {
-          return true;
-        } catch (TimeoutException e) {
-          return false;
-        } catch (InterruptedException e) {
-          interrupted = true;
-        }
+    return Uninterruptibly.await(() -> {
+      try {
+        long leftNanos = timeoutNanos - (System.nanoTime() - startNanos);
+        future.get(Math.max(leftNanos, 0), TimeUnit.NANOSECONDS);
+        return true;
+      } catch (ExecutionException failed) {
+        return true;
+      } catch (TimeoutException e) {
+        return false;
       }
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
+    });
   }
 }

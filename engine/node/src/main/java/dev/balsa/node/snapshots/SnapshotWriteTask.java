@@ -1,5 +1,6 @@
 package dev.balsa.node.snapshots;
 
+import dev.balsa.log.Uninterruptibly;
 import dev.balsa.log.snapshots.SnapshotWriter;
 import dev.balsa.log.snapshots.Snapshots;
 import dev.balsa.log.statefiles.FileList;
@@ -142,17 +143,9 @@ final class SnapshotWriteTask {
     if (progress.compareAndSet(Progress.PENDING, Progress.DONE)) {
       done.countDown();
     }
-    boolean interrupted = false;
-    while (true) {
-      try {
-        done.await();
-        break;
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    Uninterruptibly.await(() -> {
+      done.await();
+      return true;
+    });
   }
 }

@@ -3,6 +3,7 @@ package dev.balsa.server.cluster;
 import dev.balsa.core.EntryKind;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.requests.MemberAttributes;
+import dev.balsa.log.ControlCharacters;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
@@ -57,7 +58,7 @@ public final class MemberNames implements NodeObserver {
   /** Sets the name of a member, until it publishes another one. */
   public synchronized void assume(long member, String name) {
     // Any member can publish a name, which must not be able to forge a line.
-    names.putLast(MemberId.number(member), name.replaceAll("\\p{Cc}", "?"));
+    names.putLast(MemberId.number(member), ControlCharacters.mask(name));
     if (names.size() > REMEMBERED_MAX) {
       names.pollFirstEntry();
     }

@@ -68,7 +68,7 @@ public record MemberUrl(boolean isTls, String host, int port) {
 
   /** Returns {@code host:port}. */
   public String address() {
-    return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    return HostPort.format(host, port);
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.balsa.server.transport;
 
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.ControlCharacters;
 import dev.balsa.log.LogRateLimiter;
 import dev.balsa.net.HostPort;
 import dev.balsa.net.tls.Certificates;
@@ -169,7 +170,7 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
       // The reason can quote names that the client chose.
       String text =
           "rejected connection on client endpoint from %s: %s"
-              .formatted(HostPort.format(remote), reason.replaceAll("\\p{Cc}", "?"));
+              .formatted(HostPort.format(remote), ControlCharacters.mask(reason));
       String line = rejections.pass(text, System.nanoTime());
       if (line != null) {
         LOG.log(System.Logger.Level.WARNING, line);

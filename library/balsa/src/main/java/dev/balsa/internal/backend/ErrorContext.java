@@ -10,6 +10,7 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.log.ControlCharacters;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,7 +52,7 @@ public final class ErrorContext {
   private static String text(Bytes key) {
     String text =
         key.length() > KEY_BYTES_MAX ? key.slice(0, KEY_BYTES_MAX).utf8() + "..." : key.utf8();
-    return text.replaceAll("\\p{Cntrl}", "?");
+    return ControlCharacters.mask(text);
   }
 
   private static Stream<Bytes> keys(Request request) {

@@ -2,6 +2,7 @@ package dev.balsa.internal.monitoring;
 
 import dev.balsa.internal.backend.Outage;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.ControlCharacters;
 import dev.balsa.log.LogRateLimiter;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.HostPort;
@@ -176,7 +177,7 @@ public final class ConnectionLog implements NetListener {
       who = "rejected connection on peer endpoint: " + who;
     }
     // The reason can quote names that the remote side chose.
-    return who + ": " + rejected.text().replaceAll("\\p{Cc}", "?");
+    return who + ": " + ControlCharacters.mask(rejected.text());
   }
 
   private static String peer(Rejected rejected) {

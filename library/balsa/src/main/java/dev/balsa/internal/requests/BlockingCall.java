@@ -7,7 +7,7 @@ import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.Withdrawable;
 import dev.balsa.internal.threads.ApplicationFuture;
 import dev.balsa.internal.threads.ApplicationThreads;
-import dev.balsa.internal.threads.Uninterruptibly;
+import dev.balsa.log.Uninterruptibly;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;

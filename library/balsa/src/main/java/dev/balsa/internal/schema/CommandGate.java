@@ -9,7 +9,7 @@ import dev.balsa.internal.machine.MachineType;
 import dev.balsa.internal.machine.SchemaAnnouncement.Subject;
 import dev.balsa.internal.running.RunningMember;
 import dev.balsa.internal.threads.Deadline;
-import dev.balsa.internal.threads.Uninterruptibly;
+import dev.balsa.log.Uninterruptibly;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.NotDone.Reason;

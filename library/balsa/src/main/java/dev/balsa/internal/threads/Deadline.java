@@ -1,5 +1,6 @@
 package dev.balsa.internal.threads;
 
+import dev.balsa.log.Uninterruptibly;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

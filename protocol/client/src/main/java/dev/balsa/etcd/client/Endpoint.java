@@ -14,6 +14,7 @@ import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
+import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +62,7 @@ final class Endpoint implements AutoCloseable {
 
   @SuppressWarnings("deprecation") // The alternative is to register the resolver for the whole JVM.
   Endpoint(InetSocketAddress address, ClientSettings settings) {
-    name = UncachedResolver.authority(address.getHostString(), address.getPort());
+    name = NetUtil.toSocketAddressString(address.getHostString(), address.getPort());
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget("endpoint:///member")
             .nameResolverFactory(UncachedResolver.of(address))

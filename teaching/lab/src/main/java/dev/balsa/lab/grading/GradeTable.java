@@ -3,6 +3,7 @@ package dev.balsa.lab.grading;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.lab.code.Stage;
 import dev.balsa.lab.evidence.EvidencePage;
+import dev.balsa.lab.screen.Columns;
 import dev.balsa.lab.submission.Challenges;
 import dev.balsa.lab.submission.Course;
 import dev.balsa.lab.submission.Inspection;
@@ -121,7 +122,7 @@ public final class GradeTable {
         result.notes().forEach(note -> details.add("  note  " + note));
       }
     }
-    List<String> lines = aligned(table);
+    List<String> lines = Columns.align(table);
     lines.addAll(details);
     lines.add("");
     lines.add(summary());
@@ -132,31 +133,6 @@ public final class GradeTable {
     long passed = rows.stream().filter(row -> row.result().passed()).count();
     String students = rows.size() + (rows.size() == 1 ? " student: " : " students: ");
     return students + passed + " passed, " + (rows.size() - passed) + " failed";
-  }
-
-  private static List<String> aligned(List<List<String>> table) {
-    int[] widths = new int[table.getFirst().size()];
-    for (List<String> cells : table) {
-      for (int i = 0; i < widths.length; i++) {
-        widths[i] = Math.max(widths[i], width(cells.get(i)));
-      }
-    }
-    List<String> lines = new ArrayList<>();
-    for (List<String> cells : table) {
-      StringBuilder line = new StringBuilder();
-      for (int i = 0; i < widths.length; i++) {
-        line.append(cells.get(i)).repeat(' ', widths[i] - width(cells.get(i)) + 2);
-      }
-      lines.add(line.toString().stripTrailing());
-    }
-    return lines;
-  }
-
-  /** Returns the terminal columns that a name takes: none for an accent, two for CJK scripts. */
-  private static int width(String text) {
-    return text.replaceAll("\\p{Mn}", "")
-        .replaceAll("[\\p{IsHan}\\p{IsHangul}\\p{IsHiragana}\\p{IsKatakana}]", "..")
-        .length();
   }
 
   /**

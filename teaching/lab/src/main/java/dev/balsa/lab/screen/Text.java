@@ -1,5 +1,6 @@
 package dev.balsa.lab.screen;
 
+import dev.balsa.log.ControlCharacters;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,9 +24,7 @@ public final class Text {
 
   /** Replaces each control character with a dot, so that values cannot inject escape sequences. */
   public static String clean(String text) {
-    StringBuilder clean = new StringBuilder(text.length());
-    text.codePoints().forEach(c -> clean.appendCodePoint(Character.isISOControl(c) ? '.' : c));
-    return clean.toString();
+    return ControlCharacters.mask(text, ".");
   }
 
   /** Wraps text at spaces. Words longer than a line are split. */

@@ -1,4 +1,4 @@
-package dev.balsa.internal.threads;
+package dev.balsa.log;
 
 /** Runs waits that must not be interrupted. */
 public final class Uninterruptibly {
