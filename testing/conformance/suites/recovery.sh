@@ -188,6 +188,11 @@ force_new_cluster() {
   scheme=https launch 2 "${tls[@]}" --force-new-cluster
   check '--force-new-cluster keeps the data' has 2 key tls-4
   check '--force-new-cluster leaves one member at its URL' prints '^[0-9a-f]+, started, m2, https://127.0.0.2:2380, [^ ]+ false$' at 2 member list
+  at 2 member add m4 --learner --peer-urls "$(scheme=https peer 4)" >/dev/null
+  halt 2
+  scheme=https launch 2 "${tls[@]}" --force-new-cluster
+  check 'a second start with --force-new-cluster keeps the data' has 2 key tls-4
+  check 'a second start with --force-new-cluster drops a new member' not prints 127.0.0.4 at 2 member list
   halt 2
 }
 
