@@ -154,6 +154,23 @@ check_lost_volume() {
   check 'it has the data' prints hello k exec balsa-1 -- balsa get greeting --endpoints localhost:2379
 }
 
+# Authentication stays enabled, so the later checks show that backups, restores and existing Secrets work with it.
+check_authentication() {
+  local command
+  download_secret balsa-application-tls || return
+  check "the application's certificate works without authentication" etcdctl_as balsa-application-tls put shop/open yes
+  for command in 'user add root --no-password' 'user grant-role root root' 'role add shop' \
+    'role grant-permission shop readwrite --prefix shop/' 'user add balsa-application --no-password' \
+    'user grant-role balsa-application shop' 'auth enable'; do
+    # shellcheck disable=SC2086 # a command line
+    client $command >>authentication.log 2>&1 || return
+  done
+  check 'the application reads its keys' prints yes etcdctl_as balsa-application-tls get shop/open
+  check 'it is not root' fails_with 'permission denied' etcdctl_as balsa-application-tls get greeting
+  check 'the certificate that earlier releases gave to applications keeps its access' prints hello client get greeting
+  check 'the notes name the Secret for applications' prints 'from the Secret balsa-application-tls' helm get notes balsa
+}
+
 back_up() { k create job "$1" --from cronjob/balsa-backup && k wait --for condition=Complete "job/$1" --timeout 5m; }
 
 served_serial() { openssl x509 -noout -serial -in <(openssl s_client -connect "$(pod_address balsa-0):2379" </dev/null 2>/dev/null); }
@@ -161,7 +178,7 @@ served_serial() { openssl x509 -noout -serial -in <(openssl s_client -connect "$
 # The client keeps its old certificate, so the later checks also show that the CA is unchanged.
 check_renewal() {
   local old new
-  old=$(served_serial) && k delete secret balsa-{server,peer,client}-tls && upgrade >/dev/null && download_secret balsa-server-tls &&
+  old=$(served_serial) && k delete secret balsa-{server,peer,client,application}-tls && upgrade >/dev/null && download_secret balsa-server-tls &&
     new=$(openssl x509 -noout -serial -in balsa-server-tls/tls.crt) || return
   check 'helm issues deleted certificates again' [ "$new" != "$old" ]
   check 'a running member presents the new certificate' within 300 prints "^$new$" served_serial
@@ -207,6 +224,6 @@ run() {
   check 'helm installs the chart' install balsa --set backup.enabled=true,backup.keep=2,backup.schedule='0 0 29 2 *' \
     --set monitoring.podMonitor.enabled=true,monitoring.prometheusRule.enabled=true,monitoring.dashboard.enabled=true
   ready >ready.log 2>&1 || { k describe pods; return 1; }
-  check_installation && check_rolling_update && check_lost_volume && check_renewal && check_backup_and_restore &&
-    check_single_member
+  check_installation && check_rolling_update && check_lost_volume && check_authentication && check_renewal &&
+    check_backup_and_restore && check_single_member
 }

@@ -33,6 +33,7 @@ tls:
   existingSecrets:
     server: ""
     peer: ""
+    # For backups and commands in the pods, so its user needs the root role. Give applications other certificates.
     client: ""
 
 persistence:

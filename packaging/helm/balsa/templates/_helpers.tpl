@@ -51,7 +51,7 @@ labels:
 {{- end -}}
 {{- end }}
 
-{{/* Takes (list ROOT server|peer|client). */}}
+{{/* Takes (list ROOT server|peer|client|application). */}}
 {{- define "balsa.secretName" -}}
 {{- $root := first . -}}
 {{- if eq $root.Values.tls.source "existing" -}}
@@ -61,7 +61,8 @@ labels:
 {{- end -}}
 {{- end }}
 
-{{/* The certificates that the chart issues. With authentication enabled, a client's common name is its user. */}}
+{{/* The certificates that the chart issues. With authentication enabled, a client's common name is its user.
+"client" is for backups and commands in the pods. Applications of earlier releases use it too, so it must remain root. */}}
 {{- define "balsa.certificates" -}}
 {{- $name := include "balsa.fullname" . -}}
 {{- $service := printf "%s.%s" $name .Release.Namespace -}}
@@ -81,6 +82,10 @@ peer:
 client:
   ca: client
   commonName: root
+  usages: [digital signature, client auth]
+application:
+  ca: client
+  commonName: {{ $name }}-application
   usages: [digital signature, client auth]
 {{- end }}
 
