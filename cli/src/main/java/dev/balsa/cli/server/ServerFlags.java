@@ -2,6 +2,7 @@ package dev.balsa.cli.server;
 
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.settings.MemberSettings;
+import dev.balsa.log.disk.StrictFiles;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsSockets;
 import dev.balsa.server.Advertisement;
@@ -13,6 +14,7 @@ import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.rpc.EtcdIds;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -40,6 +42,10 @@ public final class ServerFlags {
   /** Like {@link #config(Flags)}, with the identity if it is already known. */
   static ServerConfig config(Flags flags, @Nullable MemberIdentity known)
       throws IOException, InterruptedException {
+    String former = System.getProperty("balsa.formerWorkingDirectory");
+    if (former != null) {
+      requireUnambiguous(flags.memberDirectory(), Path.of(former), Path.of("").toAbsolutePath());
+    }
     EtcdDirectory.importIfRestored(flags);
     ServerSettings settings = FlagSettings.server(flags);
     MemberSettings limits = FlagSettings.member(flags);
@@ -65,6 +71,22 @@ public final class ServerFlags {
         peerUrls.stream().map(MemberUrl::resolve).distinct().skip(1).toList(),
         settings,
         advertisement(flags));
+  }
+
+  /**
+   * Earlier images had another working directory. A relative path that was written for them would
+   * now miss the data, or the still empty volume of a new member.
+   */
+  static void requireUnambiguous(Path member, Path former, Path current) throws IOException {
+    Path before = former.resolve(member).normalize();
+    Path now = current.resolve(member).normalize();
+    Path volume = former.resolve(member.normalize().getName(0));
+    if (!before.equals(now) && StrictFiles.exists(StrictFiles.exists(now) ? before : volume)) {
+      throw new IllegalArgumentException(
+          ("the data directory is %s in this image, but was %s in earlier ones; set %s to the"
+                  + " absolute path that is on your volume")
+              .formatted(now.getParent(), before.getParent(), Flag.DATA_DIR));
+    }
   }
 
   private static AuditLog auditLog(Flags flags, EtcdIds ids) {

@@ -46,6 +46,34 @@ class ServerFlagsTest {
     return directory.resolve("data").toString();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "default.etcd, etc, false",
+    "default.etcd, default.etcd/member, true",
+    "default.etcd, default.etcd, true",
+    "./data/m1, data, true",
+    "., etc, false",
+    "., member, true",
+    "data, data var/data/member, false",
+    "data, data/member var/data/member, true"
+  })
+  void relativeDirectoryMustNotMissTheVolumeOfAnEarlierImage(
+      Path data, String existing, boolean isRejected) throws Exception {
+    for (String each : words(existing)) {
+      Files.createDirectories(directory.resolve(each));
+    }
+    Path member = data.resolve("member");
+    Path current = directory.resolve("var");
+    ServerFlags.requireUnambiguous(directory.resolve(member), directory, current);
+    ServerFlags.requireUnambiguous(member, directory, directory);
+    if (isRejected) {
+      assertThatThrownBy(() -> ServerFlags.requireUnambiguous(member, directory, current))
+          .hasMessageContaining("was " + directory.resolve(data).normalize() + " in earlier ones");
+    } else {
+      ServerFlags.requireUnambiguous(member, directory, current);
+    }
+  }
+
   @Test
   void defaultsMatchEtcd() throws Exception {
     ServerConfig config = config("");
