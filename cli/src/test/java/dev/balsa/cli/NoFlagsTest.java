@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.balsa.cli.client.EndpointOptions;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.server.Server;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** Runs in a network namespace, because it needs the default ports. */
 @SystemTest
@@ -41,7 +43,8 @@ class NoFlagsTest {
           .containsPattern("the cluster is at level 1, and its ID is (?!0{16})[0-9a-f]{16}")
           .containsPattern("status: 0 .*\n127.0.0.1:2379 +\\S+ +leader ")
           .containsPattern("explain: 0 .*127.0.0.1:2379\n +This member is the leader")
-          .contains("beside another cluster: 0 hello\n", "port 9001: 0 OK\n", "lab: 0 lab\n");
+          .contains("beside another cluster: 0 hello\n", "port 9001: 0 OK\n", "lab: 0 lab\n")
+          .contains("short timeout: 9000\n");
     } finally {
       session.descendants().forEach(ProcessHandle::destroyForcibly);
       session.destroyForcibly();
@@ -104,6 +107,8 @@ class NoFlagsTest {
         node.awaitReady();
         print("beside a lab and port " + paused.getLocalPort(), "put greeting lab");
         print("lab", "get greeting --endpoints=127.0.0.1:9000");
+        var hurried = CommandLine.populateCommand(new EndpointOptions(), "--timeout=0.001");
+        System.out.println("short timeout: " + hurried.addresses().getFirst().getPort());
       }
     }
 

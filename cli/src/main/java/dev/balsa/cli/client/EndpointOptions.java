@@ -131,7 +131,9 @@ public final class EndpointOptions {
 
   /** Throws unless a member with the node's peer address responds. Sends no password. */
   private Membership.Member identify(Layout lab, long node) {
-    try (EtcdClient client = new EtcdClient(lab.client(node), settings(timeout()))) {
+    // A short --timeout must not send a command that is meant for the lab to another server.
+    Duration wait = Collections.max(List.of(timeout(), ClientSettings.DEFAULT.requestTimeout()));
+    try (var client = new EtcdClient(lab.client(node), settings(wait).withConnectTimeout(wait))) {
       MemberStatus status = client.call(AdminRpc.STATUS, MemberStatusRequest.getDefaultInstance());
       return status.getMembers().getMembersList().stream()
           .filter(member -> member.getAddress().equals(lab.address(node)))
