@@ -44,6 +44,8 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
   /** One read returns at most 64 KiB, and a request is at least 18 bytes. */
   private static final int REQUESTS_AHEAD_MAX = 4096;
 
+  private static final int HANDSHAKE_MILLIS_MAX = 10_000;
+
   static final HttpHeadersFactory LIMITED_HEADERS = new LimitedHeaders();
 
   final ServerSettings settings;
@@ -142,8 +144,16 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
     if (channel.isActive()) {
       SslHandler tls = current.newServerHandler();
       SocketAddress remote = channel.remoteAddress();
+      tls.setHandshakeTimeoutMillis(0);
+      Runnable expire =
+          () -> {
+            logRejection(remote, "the handshake timed out");
+            connection.abort();
+          };
+      Future<?> timeout = ClientTimeout.start(channel.eventLoop(), HANDSHAKE_MILLIS_MAX, expire);
       tls.handshakeFuture()
           .addListener(done -> {
+            timeout.cancel(false);
             if (done.isSuccess()) {
               connection.identify();
             } else {
@@ -223,8 +233,7 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
       this.connection = connection;
       this.other = other;
       int millis = settings.timeouts().idleTimeoutMillis();
-      this.timeout =
-          connection.channel.eventLoop().schedule(connection::abort, millis, TimeUnit.MILLISECONDS);
+      this.timeout = ClientTimeout.start(connection.channel.eventLoop(), millis, connection::abort);
     }
 
     @Override

@@ -30,7 +30,6 @@ import io.netty.util.concurrent.PromiseNotifier;
 import java.nio.channels.ClosedChannelException;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -244,7 +243,7 @@ final class HttpStream extends ChannelDuplexHandler implements StreamListener {
     }
     if (unsentSlices > 0) {
       int millis = settings.timeouts().writeTimeoutMillis();
-      writeTimeout = channel.eventLoop().schedule(this::onClosed, millis, TimeUnit.MILLISECONDS);
+      writeTimeout = ClientTimeout.start(channel.eventLoop(), millis, this::onClosed);
     }
   }
 

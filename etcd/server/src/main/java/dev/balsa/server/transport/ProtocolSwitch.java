@@ -59,7 +59,7 @@ final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
   public void channelActive(ChannelHandlerContext ctx) {
     Runnable close = ctx::close;
     int idleTimeoutMillis = listener.settings.timeouts().idleTimeoutMillis();
-    timeout = ctx.executor().schedule(close, idleTimeoutMillis, TimeUnit.MILLISECONDS);
+    timeout = ClientTimeout.start(ctx.executor(), idleTimeoutMillis, close);
     ctx.read();
   }
 

@@ -227,7 +227,9 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
     head = request;
     state = State.BODY;
     markIdle();
-    arm(ctx, settings.timeouts().requestTimeoutMillis(), () -> onReadTimeout(ctx));
+    disarm();
+    int timeoutMillis = settings.timeouts().requestTimeoutMillis();
+    deadline = ClientTimeout.start(ctx.executor(), timeoutMillis, () -> onReadTimeout(ctx));
     client = limited ? clientLimits.of(connection.clientName()) : clientLimits.exempt();
     ApiError rejected = clientLimits.checkRate(client);
     rateLimited = rejected != null;
