@@ -154,11 +154,18 @@ public abstract sealed class NodeRequest<T extends @Nullable Object> extends Com
   public static final class Change extends NodeRequest<MembershipView> {
     private final ChangeRequest change;
     private final ChangeOptions options;
+    private final int levelMax;
 
-    public Change(ChangeRequest change, ChangeOptions options, long deadlineNanos, Quota quota) {
+    public Change(
+        ChangeRequest change,
+        ChangeOptions options,
+        int levelMax,
+        long deadlineNanos,
+        Quota quota) {
       super(deadlineNanos, quota, 1);
       this.change = change;
       this.options = options;
+      this.levelMax = levelMax;
     }
 
     public ChangeRequest change() {
@@ -168,27 +175,25 @@ public abstract sealed class NodeRequest<T extends @Nullable Object> extends Com
     public ChangeOptions options() {
       return options;
     }
+
+    /** Returns the {@link Upgrade#levelMax} of an upgrade, and otherwise 0. */
+    public int levelMax() {
+      return levelMax;
+    }
   }
 
   /** A request to raise the cluster level; completes when the highest possible one is committed. */
-  public static final class Upgrade extends NodeRequest<Boolean> {
+  public static final class Upgrade extends NodeRequest<MembershipView> {
     private final int levelMax;
-    private final boolean isForwarded;
 
-    public Upgrade(int levelMax, boolean isForwarded, long deadlineNanos, Quota quota) {
+    public Upgrade(int levelMax, long deadlineNanos, Quota quota) {
       super(deadlineNanos, quota, 1);
       this.levelMax = levelMax;
-      this.isForwarded = isForwarded;
     }
 
     /** Returns the highest level to raise the cluster to, or 0 if there is no limit. */
     public int levelMax() {
       return levelMax;
-    }
-
-    /** Returns whether another member sent the request, which is then not forwarded again. */
-    public boolean isForwarded() {
-      return isForwarded;
     }
   }
 

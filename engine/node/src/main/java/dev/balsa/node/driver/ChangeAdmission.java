@@ -41,7 +41,7 @@ final class ChangeAdmission {
   private CompletableFuture<?> start(ForwardedChange request) {
     ChangeRequest change = request.change();
     if (change.kind() == Kind.UPGRADE) {
-      return requests.raiseLevel(request.levelMax(), true);
+      return requests.raiseLevel(request.levelMax());
     }
     NodeStatus status = node.status();
     boolean leads = status.role() == RoleName.LEADER && status.phase() == NodeStatus.Phase.RUNNING;

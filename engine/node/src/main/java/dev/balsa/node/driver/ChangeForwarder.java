@@ -195,7 +195,9 @@ final class ChangeForwarder {
     ChangeRequest change = open.request.change();
     if (change.kind() != Kind.TRANSFER_LEADERSHIP
         && (!members.isCommitted() || members.configuration().isJoint())) {
-      open.obstacle = RequestErrors.changeInProgress(NotDone.Reason.OVERLOADED);
+      open.obstacle =
+          RequestErrors.changeInProgress(
+              change.kind() == Kind.UPGRADE ? NotDone.Reason.REJECTED : NotDone.Reason.OVERLOADED);
       return;
     }
     if (open.mayHaveStarted() && members.index() > open.knownIndex) {
@@ -226,27 +228,27 @@ final class ChangeForwarder {
             open.knownIndex,
             open.request.options().waitsForNewVoters(),
             open.firstCommitIndex,
-            /* levelMax= */ 0));
+            open.request.levelMax()));
   }
 
-  /** Handles a response, which may be to a request of another class. */
   void handleResponse(long nowNanos, ForwardedChangeResponse response, CoreStatus status) {
     for (Open open : all) {
       if (!open.unresolved.contains(response.id())) {
         continue;
       }
       boolean isAwaited = open.lastId == response.id() && open.sentTo != HardState.NONE;
-      boolean isTransfer = open.request.change().kind() == Kind.TRANSFER_LEADERSHIP;
+      Kind kind = open.request.change().kind();
+      boolean changesNoMember = kind == Kind.TRANSFER_LEADERSHIP || kind == Kind.UPGRADE;
       switch (response.outcome()) {
         case DONE -> {
           open.isConfirmed = true;
           // A change ends only when this member has the new configuration, if there is one.
-          if (isTransfer || !open.wasMissing) {
+          if (changesNoMember || !open.wasMissing) {
             open.request.succeed(MembershipView.of(status));
           }
         }
         case UNKNOWN -> {
-          if (isTransfer) {
+          if (changesNoMember) {
             open.request.fail(new Unknown(response.text()));
           } else if (isAwaited) {
             lostLeader(nowNanos, open, response.text());

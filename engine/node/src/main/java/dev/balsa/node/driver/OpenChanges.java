@@ -5,14 +5,18 @@ import static dev.balsa.node.driver.ChangeRules.hasNumber;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Effect;
 import dev.balsa.core.MembershipTarget;
+import dev.balsa.node.Build;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.Unknown;
 import dev.balsa.node.Transport;
+import dev.balsa.node.UpgradeCheck;
 import dev.balsa.node.agents.ApplierMessage;
+import dev.balsa.node.agents.NodeRequest;
 import dev.balsa.node.agents.NodeRequest.MemberChange;
 import dev.balsa.node.agents.RequestErrors;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -20,8 +24,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Tracks the membership changes requested through this member, from the first appended entry until
- * completion (dissertation chapter 4). Confined to the consensus loop.
+ * Tracks the membership changes and upgrades that this member makes as leader, from the first
+ * appended entry until completion (dissertation chapter 4). Confined to the consensus loop.
  */
 final class OpenChanges {
   /*
@@ -35,11 +39,16 @@ final class OpenChanges {
    * complete as "unknown" when this member loses leadership.
    */
 
-  /** A change for the core, with its request and the previous members. */
-  record RequestedChange(MemberChange request, MembershipTarget before, MembershipTarget target)
+  /** A change for the core, with its request, the previous members, and the level to reach. */
+  record RequestedChange(
+      NodeRequest<MembershipView> request,
+      MembershipTarget before,
+      MembershipTarget target,
+      int level)
       implements OpenRequests.Open {}
 
   private final long self;
+  private final Build build;
   private final Transport transport;
   private final List<ApplierMessage> toApplier;
   private final NavigableMap<Long, RequestedChange> byIndex = new TreeMap<>();
@@ -51,9 +60,14 @@ final class OpenChanges {
    * @param members the members at startup
    */
   OpenChanges(
-      long self, MembershipView members, Transport transport, List<ApplierMessage> toApplier) {
+      long self,
+      Build build,
+      MembershipView members,
+      Transport transport,
+      List<ApplierMessage> toApplier) {
     this.transport = transport;
     this.self = self;
+    this.build = build;
     this.members = members;
     this.toApplier = toApplier;
   }
@@ -69,22 +83,63 @@ final class OpenChanges {
    * @throws NotDone if this member is not the leader or the change is invalid
    */
   RequestedChange prepare(MemberChange request, boolean leads, long leader) {
+    requireLeader(leads, leader);
+    MembershipTarget before = MembershipTarget.from(members.configuration());
+    try {
+      MembershipTarget target = request.change().apply(before);
+      new ChangeRules(members.configuration(), transport).check(target);
+      return new RequestedChange(request, before, target, members.configuration().level());
+    } catch (NotDone explained) {
+      throw explained;
+    } catch (RuntimeException wrong) {
+      throw RequestErrors.rejected(String.valueOf(wrong.getMessage()));
+    }
+  }
+
+  /**
+   * Computes the level for the core, in the turn in which it receives it. The check of the builds
+   * does not make that safe, because a member can be restarted with an older build at any time;
+   * such a member stops when it learns of the commit.
+   *
+   * @throws NotDone if this member is not the leader or the level cannot be raised
+   */
+  RequestedChange prepare(NodeRequest.Upgrade request, boolean leads, long leader) {
+    requireLeader(leads, leader);
+    if (!members.isCommitted()) {
+      // The entry may be a raise, whose outcome decides this request.
+      throw RequestErrors.changeInProgress(NotDone.Reason.OVERLOADED);
+    }
+    UpgradeCheck check = upgradeCheck();
+    int levelMax = request.levelMax() == 0 ? Integer.MAX_VALUE : request.levelMax();
+    int level = Math.max(check.level(), Math.min(check.available(), levelMax));
+    if (levelMax > check.level() && !check.blockers().isEmpty()) {
+      throw RequestErrors.rejected(check.rejection());
+    } else if (members.configuration().isStaging() && level > check.level()) {
+      throw RequestErrors.changeInProgress(NotDone.Reason.REJECTED);
+    }
+    MembershipTarget same = MembershipTarget.from(members.configuration());
+    return new RequestedChange(request, same, same, level);
+  }
+
+  private void requireLeader(boolean leads, long leader) {
     if (members.configuration().isNone()) {
       throw RequestErrors.notAdded(self);
     }
     if (!leads) {
       throw RequestErrors.notLeader(self, leader);
     }
-    MembershipTarget before = MembershipTarget.from(members.configuration());
-    try {
-      MembershipTarget target = request.change().apply(before);
-      new ChangeRules(members.configuration(), transport).check(target);
-      return new RequestedChange(request, before, target);
-    } catch (NotDone explained) {
-      throw explained;
-    } catch (RuntimeException wrong) {
-      throw RequestErrors.rejected(String.valueOf(wrong.getMessage()));
+  }
+
+  UpgradeCheck upgradeCheck() {
+    Configuration configuration = members.configuration();
+    Map<Long, Build> builds = new HashMap<>();
+    for (long member : configuration.members()) {
+      Build its = member == self ? build : transport.build(member);
+      if (its != null) {
+        builds.put(member, its);
+      }
     }
+    return new UpgradeCheck(configuration.level(), configuration.members(), builds);
   }
 
   /** Called when the core has appended the first configuration of a change. */
@@ -125,7 +180,8 @@ final class OpenChanges {
   private static boolean isDone(RequestedChange change, Configuration end) {
     MembershipTarget before = change.before();
     MembershipTarget target = change.target();
-    return target.voters().stream()
+    return end.level() >= change.level()
+        && target.voters().stream()
             .allMatch(id -> before.voters().contains(id) || hasNumber(end.voters(), id))
         && target.learners().stream()
             .allMatch(id ->
@@ -152,9 +208,9 @@ final class OpenChanges {
   }
 
   private void complete(long nowNanos, String reason) {
-    List<MemberChange> finished = new ArrayList<>();
+    List<NodeRequest<?>> finished = new ArrayList<>();
     for (var changes = byIndex.values().iterator(); changes.hasNext(); ) {
-      MemberChange request = changes.next().request();
+      NodeRequest<?> request = changes.next().request();
       if (request.deadlineNanos() <= nowNanos) {
         changes.remove();
         finished.add(request);

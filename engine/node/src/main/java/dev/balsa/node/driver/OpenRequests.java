@@ -103,7 +103,7 @@ public final class OpenRequests {
   private final WaitingRequests waiting;
   private final HeldProposals held;
   private final OpenChanges changes;
-  private final OpenUpgrades upgrades;
+  private final InitialLevel initialLevel;
   private final DiskReserve reserve;
   private final Map<Long, Open> byId = new LinkedHashMap<>();
   private boolean isLeader;
@@ -142,8 +142,9 @@ public final class OpenRequests {
     this.held = new HeldProposals(settings);
     this.waiting = new WaitingRequests(settings, transport, this::register, held);
     this.reserve = new DiskReserve(stateMachine);
-    this.changes = new OpenChanges(settings.member(), members, transport, toApplier);
-    this.upgrades = new OpenUpgrades(settings, transport, ids, toApplier);
+    this.changes =
+        new OpenChanges(settings.member(), settings.build(), members, transport, toApplier);
+    this.initialLevel = new InitialLevel(settings, ids);
   }
 
   /** Adds a request from a local client. Commands and reads are held until {@link #dispatch}. */
@@ -167,7 +168,14 @@ public final class OpenRequests {
           fail(List.of(change), cause);
         }
       }
-      case NodeRequest.Upgrade upgrade -> upgrades.add(upgrade);
+      case NodeRequest.Upgrade upgrade -> {
+        try {
+          RequestedChange requested = changes.prepare(upgrade, isLeader, leader);
+          events.add(new Event.RaiseLevel(register(requested), requested.level()));
+        } catch (NotDone cause) {
+          fail(List.of(upgrade), cause);
+        }
+      }
       case NodeRequest.Change misrouted ->
           throw new IllegalStateException("this request belongs to the ChangeForwarder");
       case NodeRequest.TakeSnapshot misrouted ->
@@ -216,17 +224,18 @@ public final class OpenRequests {
           RequestErrors.ownDiskFull());
     }
     waiting.dispatch(nowNanos, isLeader, leader, leaderTerm, events);
-    upgrades.dispatch(nowNanos, isLeader, leader, changes.members(), events);
+    if (initialLevel.isPending()) {
+      initialLevel.raise(nowNanos, changes.upgradeCheck(), events);
+    }
   }
 
   /** Called when the commit index advances. */
   public void committed() {
-    upgrades.committed();
+    initialLevel.committed();
   }
 
   /** Called when commands or a membership change have been appended, locally or by the leader. */
   public void proposed(long id, long firstIndex, long term) {
-    upgrades.appended(id, firstIndex);
     switch (byId.remove(id)) {
       case Proposals own ->
           toApplier.add(new ApplierMessage.Appended(firstIndex, term, own.batch()));
@@ -260,7 +269,6 @@ public final class OpenRequests {
    */
   public void rejected(long nowNanos, long id, Rejection rejection, long leaderHint) {
     long self = settings.member();
-    upgrades.rejected(id, rejection, leaderHint);
     switch (byId.remove(id)) {
       case Proposals own ->
           rejected(nowNanos, own.to(), remaining(own.batch()), List.of(), rejection);
@@ -311,14 +319,9 @@ public final class OpenRequests {
     }
   }
 
-  /** Handles the leader's response to a forwarded upgrade. */
-  public void handleResponse(long from, PeerMessage.ForwardedChangeResponse response) {
-    upgrades.handleResponse(from, response);
-  }
-
   /** Called when this member, as leader, appends the first entry of a new cluster. */
   public void founded() {
-    upgrades.founded();
+    initialLevel.founded();
   }
 
   /** Called when a leadership transfer completes. */
@@ -386,9 +389,6 @@ public final class OpenRequests {
   /** Called when the configuration changes or is committed. */
   public void changed(Effect.ConfigurationChanged effect) {
     changes.changed(effect);
-    if (effect.committed()) {
-      upgrades.committed(effect.index(), effect.configuration());
-    }
   }
 
   /** Called after each turn. Fails pending membership changes if leadership was lost. */
@@ -396,7 +396,7 @@ public final class OpenRequests {
     held.afterTurn(core);
     if (!isLeader) {
       changes.failAll("leadership was lost during the membership change; check the member list");
-      upgrades.notLeader();
+      initialLevel.notLeader();
     }
   }
 
@@ -415,7 +415,6 @@ public final class OpenRequests {
   /** Called when the connection to a member is lost. */
   public void disconnected(long member) {
     waiting.disconnected(member);
-    upgrades.disconnected(member);
     abandonSentTo(
         to -> to == member, "the connection to member " + member + ", the leader, was lost");
   }
@@ -432,7 +431,7 @@ public final class OpenRequests {
   /** Returns the time of the next turn if no message arrives. */
   public long deadlineNanos() {
     return Math.min(
-        Math.min(Math.min(expiryNanos, abandonNanos), upgrades.deadlineNanos()),
+        Math.min(expiryNanos, abandonNanos),
         Math.min(waiting.deadlineNanos(), changes.deadlineNanos()));
   }
 
@@ -468,7 +467,6 @@ public final class OpenRequests {
     }
     byId.clear();
     changes.failAll(reason);
-    upgrades.close(reason);
   }
 
   /**

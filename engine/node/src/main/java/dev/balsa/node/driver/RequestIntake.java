@@ -11,6 +11,7 @@ import dev.balsa.node.MembershipView;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.ReadResult;
+import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.agents.Lifecycle;
@@ -177,13 +178,18 @@ final class RequestIntake {
 
   /** Implements {@link RaftNode#requestChange}. */
   CompletableFuture<MembershipView> requestChange(ChangeRequest change, ChangeOptions options) {
+    return forward(change, options, /* levelMax= */ 0);
+  }
+
+  private CompletableFuture<MembershipView> forward(
+      ChangeRequest change, ChangeOptions options, int levelMax) {
     Check.range("timeoutMillis", options.timeoutMillis(), 1, Integer.MAX_VALUE);
     if (!adminRequestsOpen.tryAcquire(1)) {
       return tooManyAdminRequests();
     }
     long deadlineNanos = clock.nanos() + options.timeoutMillis() * 1_000_000L;
     NodeRequest.Change request =
-        new NodeRequest.Change(change, options, deadlineNanos, adminRequestsOpen);
+        new NodeRequest.Change(change, options, levelMax, deadlineNanos, adminRequestsOpen);
     submit(mailboxes.consensus(), request);
     return request;
   }
@@ -192,11 +198,16 @@ final class RequestIntake {
   CompletableFuture<Integer> upgrade(int levelMax) {
     Check.range("levelMax", levelMax, 0, ClusterLevel.TEST);
     CompletableFuture<Integer> result = new CompletableFuture<>();
+    var upgrade = new ChangeRequest(ChangeRequest.Kind.UPGRADE, settings.member(), "");
+    var options = ChangeOptions.within(settings.limits().timeouts().requestTimeoutMillis());
     var unused =
-        raiseLevel(levelMax, false)
+        forward(upgrade, options, levelMax)
             .whenComplete((committed, failure) -> {
               if (failure == null) {
                 readLevel(result);
+              } else if (failure instanceof RequestException.Unknown) {
+                result.completeExceptionally(
+                    RequestErrors.upgradeUnknown("the leader did not confirm the upgrade"));
               } else {
                 result.completeExceptionally(failure);
               }
@@ -205,17 +216,16 @@ final class RequestIntake {
   }
 
   /**
-   * Raises the cluster level without waiting for this member to apply the entry.
+   * Raises the cluster level as leader, without waiting for this member to apply the entry.
    *
    * @param levelMax see {@link NodeRequest.Upgrade#levelMax}
-   * @param isForwarded see {@link NodeRequest.Upgrade#isForwarded}
    */
-  CompletableFuture<?> raiseLevel(int levelMax, boolean isForwarded) {
+  CompletableFuture<?> raiseLevel(int levelMax) {
     if (!adminRequestsOpen.tryAcquire(1)) {
       return tooManyAdminRequests();
     }
     NodeRequest.Upgrade request =
-        new NodeRequest.Upgrade(levelMax, isForwarded, deadlineNanos(), adminRequestsOpen);
+        new NodeRequest.Upgrade(levelMax, deadlineNanos(), adminRequestsOpen);
     submit(mailboxes.consensus(), request);
     return request;
   }

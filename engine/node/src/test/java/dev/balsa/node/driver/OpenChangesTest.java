@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.balsa.core.Configuration;
 import dev.balsa.core.MembershipTarget;
+import dev.balsa.node.Build;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.RecordingTransport;
 import dev.balsa.node.agents.NodeRequest.MemberChange;
@@ -27,7 +28,8 @@ class OpenChangesTest {
 
   private @Nullable Throwable rejection(Configuration now, UnaryOperator<MembershipTarget> change) {
     OpenChanges changes =
-        new OpenChanges(1, new MembershipView(now, 5, true), transport, new ArrayList<>());
+        new OpenChanges(
+            1, Build.current(), new MembershipView(now, 5, true), transport, new ArrayList<>());
     MemberChange request = new MemberChange(change, Long.MAX_VALUE, new Quota(1));
     return catchThrowable(() -> changes.prepare(request, true, 1));
   }
