@@ -1,5 +1,6 @@
 package dev.balsa.bench.framework;
 
+import dev.balsa.log.Completions;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -125,8 +126,7 @@ public final class LoadGenerator implements AutoCloseable {
             succeeded.increment();
             next.run();
           } else {
-            firstFailure.compareAndSet(
-                null, failure instanceof CompletionException ? failure.getCause() : failure);
+            firstFailure.compareAndSet(null, Completions.cause(failure));
             failed.increment();
             afterFailure.execute(next);
           }

@@ -1,6 +1,6 @@
 package dev.balsa.node;
 
-import java.util.concurrent.CompletionException;
+import dev.balsa.log.Completions;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -78,10 +78,7 @@ public final class RequestLifecycle {
    * @return the outcome to report, or null if the client has already received a response
    */
   public @Nullable Outcome fail(Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    Throwable cause = Completions.cause(failure);
     if (cause instanceof RequestException.NotDone) {
       return complete() ? Outcome.NOT_DONE : null;
     }

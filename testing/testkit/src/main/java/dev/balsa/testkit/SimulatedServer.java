@@ -33,6 +33,7 @@ import dev.balsa.kv.watch.WatchHub;
 import dev.balsa.kv.watch.WatchLimits;
 import dev.balsa.kv.watch.WatchSink;
 import dev.balsa.kv.watch.WatchStream;
+import dev.balsa.log.Completions;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
@@ -41,7 +42,6 @@ import dev.balsa.node.sessions.SessionResult;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -207,7 +207,7 @@ final class SimulatedServer {
 
   /** Converts a failure of the node as the gRPC server and client do together. */
   static RuntimeException convert(Throwable thrown) {
-    Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+    Throwable failure = Completions.cause(thrown);
     String message = String.valueOf(thrown.getMessage());
     return switch (failure) {
       case NotDone rejected ->

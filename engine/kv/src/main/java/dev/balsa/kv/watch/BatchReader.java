@@ -5,12 +5,12 @@ import dev.balsa.kv.history.History;
 import dev.balsa.kv.table.BlockingGuard;
 import dev.balsa.kv.watch.HistoryBatch.Query;
 import dev.balsa.kv.watch.HistoryBatch.Values;
+import dev.balsa.log.Completions;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -91,15 +91,12 @@ final class BatchReader {
     var unused =
         result.whenComplete((batch, failure) -> {
           completed.add(
-              failure == null ? () -> then.accept(batch) : () -> orElse.accept(cause(failure)));
+              failure == null
+                  ? () -> then.accept(batch)
+                  : () -> orElse.accept(Completions.cause(failure)));
           wake.run();
         });
     var unusedToo = result.completeAsync(() -> HistoryBatch.read(query, limits), readers);
-  }
-
-  private static Throwable cause(Throwable failure) {
-    Throwable cause = failure.getCause();
-    return failure instanceof CompletionException && cause != null ? cause : failure;
   }
 
   boolean hasCompleted() {

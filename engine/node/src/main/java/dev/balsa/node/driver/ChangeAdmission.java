@@ -3,6 +3,7 @@ package dev.balsa.node.driver;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.core.RoleName;
+import dev.balsa.log.Completions;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.ChangeRequest;
 import dev.balsa.node.ChangeRequest.Kind;
@@ -14,7 +15,6 @@ import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.NotDone.Obstacle;
 import dev.balsa.node.Transport;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,7 +107,7 @@ final class ChangeAdmission {
   }
 
   private static ForwardedChangeResponse response(long id, @Nullable Throwable thrown) {
-    Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+    Throwable failure = thrown == null ? null : Completions.cause(thrown);
     Obstacle obstacle = failure instanceof NotDone notDone ? notDone.obstacle() : null;
     Outcome outcome =
         switch (failure) {

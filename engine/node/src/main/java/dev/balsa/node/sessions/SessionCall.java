@@ -1,11 +1,11 @@
 package dev.balsa.node.sessions;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.log.Completions;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.RequestException.Unknown;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -131,7 +131,7 @@ final class SessionCall extends CompletableFuture<Bytes> {
 
   /** Returns the failure if the command was definitely not applied, or null otherwise. */
   static @Nullable NotDone notDone(@Nullable Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = failure == null ? null : Completions.cause(failure);
     return cause instanceof NotDone notDone ? notDone : null;
   }
 

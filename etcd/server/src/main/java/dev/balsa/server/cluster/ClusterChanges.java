@@ -3,6 +3,7 @@ package dev.balsa.server.cluster;
 import dev.balsa.core.Configuration;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
+import dev.balsa.log.Completions;
 import dev.balsa.node.ChangeOptions;
 import dev.balsa.node.ChangeRequest;
 import dev.balsa.node.MembershipView;
@@ -17,7 +18,6 @@ import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
@@ -130,7 +130,7 @@ public final class ClusterChanges {
     call.whenComplete(
         future,
         (result, thrown) -> {
-          switch (thrown instanceof CompletionException ? thrown.getCause() : thrown) {
+          switch (thrown == null ? null : Completions.cause(thrown)) {
             case NotDone notDone -> call.reject(error(notDone, isEtcd));
             case ApiException rejected -> call.reject(rejected.error());
             case null, default -> call.resume(result, thrown, then);

@@ -2,6 +2,7 @@ package dev.balsa.server.rpc;
 
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.Completions;
 import dev.balsa.log.statefiles.CorruptFileException;
 import dev.balsa.log.statefiles.DeletedFileException;
 import dev.balsa.node.RequestException.NotDone;
@@ -16,7 +17,6 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -153,7 +153,7 @@ public abstract class Exchange {
 
   /** Fails the request with a failure reported by the node. */
   public final void fail(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Completions.cause(failure);
     if (cause instanceof NotDone notDone && notDone.reason() == NotDone.Reason.OVERLOADED) {
       client.overloaded(String.valueOf(notDone.getMessage()));
     }

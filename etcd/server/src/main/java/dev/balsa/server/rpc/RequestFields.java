@@ -68,11 +68,11 @@ public record RequestFields(long fieldsMax) {
 
   private static long overheadBytes(long fields, long limit) {
     if (fields > limit) {
-      String text = "%s: it has more than %s fields; split it, or raise %s";
       throw new ApiException(
           ApiError.of(
               ApiError.INVALID_ARGUMENT,
-              text.formatted(KvError.TOO_LARGE.text(), limit, Limit.MEMORY.flag())));
+              "%s: it has more than %s fields; split it, or raise %s"
+                  .formatted(KvError.TOO_LARGE.text(), limit, Limit.MEMORY.flag())));
     }
     return Math.max(0, fields - FREE_FIELDS) * PARSED_BYTES;
   }

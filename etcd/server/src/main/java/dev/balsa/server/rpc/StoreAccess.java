@@ -22,6 +22,7 @@ import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.ResponseOp;
+import dev.balsa.log.Completions;
 import dev.balsa.log.Daemons;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.driver.RaftNode;
@@ -35,7 +36,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -236,9 +236,9 @@ public final class StoreAccess {
   }
 
   private static boolean is(@Nullable Throwable failure, NotDone.Reason reason) {
-    return failure instanceof CompletionException
-        ? is(failure.getCause(), reason)
-        : failure instanceof NotDone notDone && notDone.reason() == reason;
+    return failure != null
+        && Completions.cause(failure) instanceof NotDone notDone
+        && notDone.reason() == reason;
   }
 
   /** Throws an {@link ApiException} if there is a CORRUPT alarm. */

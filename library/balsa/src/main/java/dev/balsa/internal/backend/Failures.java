@@ -7,10 +7,10 @@ import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.log.Completions;
 import dev.balsa.log.statefiles.CorruptFileException;
 import dev.balsa.log.statefiles.DeletedFileException;
 import dev.balsa.node.RequestException;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,10 +32,7 @@ public final class Failures {
    * Like {@link #convert(Throwable)}, and appends a {@linkplain ErrorContext subject} to the text.
    */
   public static RuntimeException convert(Throwable thrown, String subject) {
-    Throwable failure =
-        thrown instanceof CompletionException && thrown.getCause() != null
-            ? thrown.getCause()
-            : thrown;
+    Throwable failure = Completions.cause(thrown);
     String message = failure.getMessage() + subject;
     return switch (failure) {
       case RequestException.NotDone e -> new RejectedException(reason(e.reason()), message, e);

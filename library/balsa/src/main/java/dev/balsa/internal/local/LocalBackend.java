@@ -26,6 +26,7 @@ import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.LeaseRenewResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.log.Completions;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.driver.RaftNode;
@@ -33,7 +34,6 @@ import dev.balsa.node.sessions.ClientSession;
 import dev.balsa.node.sessions.SessionCommand;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -132,7 +132,7 @@ public final class LocalBackend implements Backend {
 
   /** The node rejects a command only if it cannot decode it, which a client sees as unsupported. */
   private static CompletableFuture<Bytes> unsupported(Throwable thrown) {
-    Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+    Throwable failure = Completions.cause(thrown);
     return CompletableFuture.failedFuture(
         failure instanceof NotDone notDone && notDone.reason() == NotDone.Reason.REJECTED
             ? new NotDone(NotDone.Reason.OLDER_MEMBER, String.valueOf(notDone.getMessage()))

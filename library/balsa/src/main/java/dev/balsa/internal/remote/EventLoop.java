@@ -4,10 +4,10 @@ import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.Completions;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -84,7 +84,7 @@ final class EventLoop {
   }
 
   static RuntimeException cause(Throwable thrown) {
-    Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+    Throwable cause = Completions.cause(thrown);
     return cause instanceof RuntimeException failure ? failure : new IllegalStateException(thrown);
   }
 

@@ -14,6 +14,7 @@ import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.Completions;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
@@ -27,7 +28,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -178,7 +178,7 @@ public final class RequestObservers implements NodeObserver {
   }
 
   private static RequestFailedException toReport(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Completions.cause(failure);
     return cause instanceof RuntimeException
             && Failures.convert(cause) instanceof RequestFailedException converted
         ? converted

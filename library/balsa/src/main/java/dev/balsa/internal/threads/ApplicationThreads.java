@@ -1,10 +1,10 @@
 package dev.balsa.internal.threads;
 
+import dev.balsa.log.Completions;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.sessions.SessionTicker;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -113,7 +113,7 @@ public interface ApplicationThreads extends NanoClock {
         source.whenCompleteAsync(
             (result, failure) -> {
               if (failure != null) {
-                mapped.completeExceptionally(cause(failure));
+                mapped.completeExceptionally(Completions.cause(failure));
                 return;
               }
               try {
@@ -124,11 +124,5 @@ public interface ApplicationThreads extends NanoClock {
             },
             completions());
     return mapped;
-  }
-
-  /** Unwraps a {@link CompletionException}. */
-  private static Throwable cause(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause == null ? failure : cause;
   }
 }

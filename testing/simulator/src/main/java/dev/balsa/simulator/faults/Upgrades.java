@@ -5,6 +5,7 @@ import dev.balsa.core.ClusterLevel;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.log.Completions;
 import dev.balsa.node.Build;
 import dev.balsa.node.RequestException;
 import dev.balsa.simulator.coverage.SimPaths;
@@ -17,7 +18,6 @@ import dev.balsa.simulator.plan.LevelPlan;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -141,7 +141,7 @@ public final class Upgrades {
   }
 
   private void ended(@Nullable Integer level, @Nullable Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = failure == null ? null : Completions.cause(failure);
     if (level != null) {
       if (level > world.checker().cluster().level()) {
         throw new InvariantViolation("a reported level is committed", "upgrade returned " + level);
