@@ -2,7 +2,6 @@ package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.auth.AuthState;
-import dev.balsa.kv.auth.Role;
 import dev.balsa.kv.auth.User;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.AlarmRequest;
@@ -29,9 +28,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a caller's permissions against one view of the store. A failed check throws a {@link
- * KvException} with etcd's error. Thread-safe.
+ * KvException} with etcd's error. Not thread-safe.
  */
-public record Access(StoreView view, Caller caller) {
+public final class Access {
+  private final StoreView view;
+  private final Caller caller;
+  private @Nullable PermittedRanges ranges;
+
+  public Access(StoreView view, Caller caller) {
+    this.view = view;
+    this.caller = caller;
+  }
+
+  public Caller caller() {
+    return caller;
+  }
+
   /**
    * Returns whether checks are skipped because authentication is disabled or the caller is trusted.
    */
@@ -220,13 +232,9 @@ public record Access(StoreView view, Caller caller) {
   }
 
   private @Nullable KeyRange around(User user, Permission.Type type, Bytes key) {
-    for (String name : user.roles()) {
-      Role role = view.auth().role(name);
-      KeyRange permitted = role == null ? null : role.around(key, type);
-      if (permitted != null) {
-        return permitted;
-      }
+    if (ranges == null) {
+      ranges = new PermittedRanges(user, view.auth());
     }
-    return null;
+    return ranges.around(key, type);
   }
 }

@@ -6,6 +6,7 @@ import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.Permission;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -48,8 +49,13 @@ public final class Role {
    * if there is none.
    */
   public @Nullable KeyRange around(Bytes key, Permission.Type type) {
-    var floor = (type == Permission.Type.READ ? readable : writable).floorEntry(key);
+    var floor = ranges(type).floorEntry(key);
     return floor != null && floor.getValue().contains(key) ? floor.getValue() : null;
+  }
+
+  /** Returns the largest ranges that this role may READ or WRITE, by their first keys. */
+  public NavigableMap<Bytes, KeyRange> ranges(Permission.Type type) {
+    return type == Permission.Type.READ ? readable : writable;
   }
 
   Role with(Permission granted) {
@@ -90,6 +96,6 @@ public final class Role {
         merged.put(last.getKey(), new KeyRange(last.getKey(), next.to()));
       }
     }
-    return merged;
+    return Collections.unmodifiableNavigableMap(merged);
   }
 }
