@@ -9,6 +9,8 @@ import io.soabase.recordbuilder.core.RecordBuilder;
  *
  * @param everyBytes the number of applied entry bytes that triggers a snapshot; 1 KiB to 1 TiB; the
  *     default is 64 MiB. Scaled up for a large state; see {@link #everyBytesAfter}
+ * @param applyMillis the time spent on applying entries that triggers a snapshot, or ten times the
+ *     duration of the last snapshot if that is longer; at least 1; the default is 5,000
  * @param keptBytes the number of log bytes retained after a snapshot, so that slightly lagging
  *     followers do not need a snapshot; 0 to 1 TiB; the default is 16 MiB
  * @param writeBytesPerSecond the maximum rate at which this member writes its own snapshots, which
@@ -19,7 +21,12 @@ import io.soabase.recordbuilder.core.RecordBuilder;
  */
 @RecordBuilder
 public record SnapshotLimits(
-    long everyBytes, long keptBytes, long writeBytesPerSecond, Space space, Sending sending)
+    long everyBytes,
+    int applyMillis,
+    long keptBytes,
+    long writeBytesPerSecond,
+    Space space,
+    Sending sending)
     implements SnapshotLimitsBuilder.With {
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
@@ -40,6 +47,7 @@ public record SnapshotLimits(
   public static final SnapshotLimits DEFAULT =
       new SnapshotLimits(
           /* everyBytes= */ 64 * MIB,
+          /* applyMillis= */ 5_000,
           /* keptBytes= */ 16 * MIB,
           /* writeBytesPerSecond= */ 32 * MIB,
           new Space(
@@ -57,6 +65,7 @@ public record SnapshotLimits(
   /** Validates the top-level limits. */
   public SnapshotLimits {
     Check.range("everyBytes", everyBytes, KIB, TIB);
+    Check.range("applyMillis", applyMillis, 1, Integer.MAX_VALUE);
     Check.range("keptBytes", keptBytes, 0, TIB);
     Check.range("writeBytesPerSecond", writeBytesPerSecond, 64 * KIB, TIB);
   }
@@ -150,6 +159,7 @@ public record SnapshotLimits(
       int stallMillis) {
     this(
         everyBytes,
+        DEFAULT.applyMillis,
         keptBytes,
         TIB,
         DEFAULT.space.withFreeBytesMin(0).withLowSpaceRetainedBytes(TIB),

@@ -14,6 +14,7 @@ class SnapshotLimitsTest {
         .isEqualTo(
             new SnapshotLimits(
                 64 << 20,
+                5_000,
                 16 << 20,
                 32 << 20,
                 new SnapshotLimits.Space(512 << 20, 1 << 20, 256 << 20, 1_000),

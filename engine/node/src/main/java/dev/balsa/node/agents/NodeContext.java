@@ -35,4 +35,9 @@ public record NodeContext(
         lifecycle,
         new UnsyncedEntries(mailboxes.snapshotter()));
   }
+
+  /** Returns a copy with another clock. */
+  public NodeContext withClock(NanoClock newClock) {
+    return new NodeContext(mailboxes, transport, observers, newClock, lifecycle, unsynced);
+  }
 }

@@ -14,6 +14,11 @@ public interface Scheduler {
   /** Returns the node's clock. */
   NanoClock clock();
 
+  /** Returns the applier's clock, which a simulator may advance within a turn. */
+  default NanoClock applierClock() {
+    return clock();
+  }
+
   /**
    * Creates a runner that runs an agent until the node stops, and then closes it.
    *

@@ -348,7 +348,7 @@ class FileTransferTest {
       boolean isLow, long retainedBytesMax, long index, String files, boolean aborts)
       throws IOException {
     var space = new SnapshotLimits.Space(isLow ? 1L << 50 : 1, CHUNK, retainedBytesMax, 10);
-    limits = new SnapshotLimits(CHUNK, 0, LIMITS.writeBytesPerSecond(), space, LIMITS.sending());
+    limits = LIMITS.withLog(CHUNK, 0).withSpace(space);
     start(LEADER, null);
     take(LEADER, 5, "a", "b", "c");
     sendPart(LEADER, FILE + 1);

@@ -30,9 +30,9 @@ class SnapshotPolicyTest {
   @Test
   void largeStateIsWrittenLessOftenAndFaster() {
     snapshotBytes = 12L << 30;
-    policy.applied((3L << 30) - 1);
+    policy.applied((3L << 30) - 1, 0);
     assertThat(policy.isDue()).isFalse();
-    policy.applied(1);
+    policy.applied(1, 0);
     assertThat(policy.isDue()).isTrue();
     assertThat(snapshotBytes / LIMITS.writeBytesPerSecondAfter(snapshotBytes)).isEqualTo(120);
     assertThat(LIMITS.writeBytesPerSecondAfter(1L << 30)).isEqualTo(LIMITS.writeBytesPerSecond());
@@ -40,9 +40,9 @@ class SnapshotPolicyTest {
 
   @Test
   void isDueAfterEveryBytes() {
-    policy.applied((1 << 20) - 1);
+    policy.applied((1 << 20) - 1, 0);
     assertThat(policy.isDue()).isFalse();
-    policy.applied(1);
+    policy.applied(1, 0);
     assertThat(policy.isDue()).isTrue();
     assertThat(policy.keptBytes()).isEqualTo(4096);
     policy.begin();
@@ -51,13 +51,13 @@ class SnapshotPolicyTest {
 
   @Test
   void lowSpaceSnapshotsSoonerAndKeepsNoLog() {
-    policy.applied(2048);
+    policy.applied(2048, 0);
     free = 999;
     assertThat(policy.checkLowSpace(false, 0)).isTrue();
     assertThat(policy.isDue()).isTrue();
     assertThat(policy.keptBytes()).isZero();
     policy.begin();
-    policy.applied(2047);
+    policy.applied(2047, 0);
     assertThat(policy.isDue()).isFalse();
   }
 
@@ -67,7 +67,7 @@ class SnapshotPolicyTest {
     assertThat(policy.checkLowSpace(false, 0)).isTrue();
     free = 1000;
     assertThat(policy.checkLowSpace(false, SECOND)).isFalse();
-    policy.applied(2048);
+    policy.applied(2048, 0);
     assertThat(policy.isDue()).isFalse();
     assertThat(policy.keptBytes()).isEqualTo(4096);
   }
@@ -82,7 +82,7 @@ class SnapshotPolicyTest {
             0);
     free = 0;
     assertThat(policy.checkLowSpace(false, 0)).isTrue();
-    policy.applied(1 << 20);
+    policy.applied(1 << 20, 0);
     assertThat(policy.isDue()).isTrue();
   }
 
@@ -120,7 +120,7 @@ class SnapshotPolicyTest {
             this::look,
             () -> snapshotBytes,
             0);
-    policy.applied(1);
+    policy.applied(1, 0);
     assertThat(policy.checkLowSpace(true, 0)).isTrue();
     assertThat(policy.isDue()).isTrue();
     assertThat(policy.keptBytes()).isZero();
@@ -136,5 +136,17 @@ class SnapshotPolicyTest {
     free = -1;
     assertThat(policy.checkLowSpace(false, 0)).isFalse();
     assertThat(looks).isEqualTo(1);
+  }
+
+  @Test
+  void isDueAfterFiveSecondsOfApplyingOrTenTimesTheLastSnapshot() {
+    for (long snapshotMillis : new long[] {0, 499, 3_000, 10}) {
+      policy.written(snapshotMillis * 1_000_000);
+      policy.applied(1, (snapshotMillis == 3_000 ? 30 : 5) * SECOND - 1);
+      assertThat(policy.isDue()).isFalse();
+      policy.applied(1, 1);
+      assertThat(policy.isDue()).isTrue();
+      policy.begin();
+    }
   }
 }

@@ -82,7 +82,7 @@ public record MemberAssembly(
       MemberList.check(opened, cluster, member);
       List<NodeObserver> observers = new ArrayList<>(List.of(first));
       long logged = loggedId(cluster, directory.identity().memberId());
-      MemberLog memberLog = new MemberLog(logged);
+      MemberLog memberLog = new MemberLog(logged, log.recovered().lastIndex());
       observers.add(memberLog);
       observers.add(new ConfigurationLog(opened.initial(cluster), log.recovered()));
       cluster.observers().forEach(observing -> observers.add(observing.of(log)));

@@ -9,6 +9,7 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.kv.Store;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.node.NanoClock;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.NodeStatus;
@@ -23,15 +24,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs what matters to operators: leader changes, lagging followers, a full disk, and whether the
- * member is available.
+ * Logs what matters to operators: leader changes, lagging followers, a full disk, a long replay of
+ * the log, and whether the member is available.
  */
 public final class MemberLog implements NodeObserver {
   private static final System.Logger LOG = AsyncLogger.of(MemberLog.class);
 
   private static final long CHECK_MILLIS = 1000;
+  private static final long REPLAY_LINE_NANOS = 5_000_000_000L;
 
   private final String self;
+  private final long replayEndIndex;
+  private final NanoClock nanoClock;
   private final BiConsumer<Level, String> lines;
   private volatile @Nullable Supplier<NodeStatus> status;
   private volatile @Nullable Availability availability;
@@ -41,13 +45,19 @@ public final class MemberLog implements NodeObserver {
   private long checkedNanos;
   private boolean isUnavailable;
 
-  public MemberLog(long self) {
-    this(self, LOG::log);
+  /** Confined to the applier; 0 until the first entry, which may wait for a leader. */
+  private long replayLineNanos;
+
+  /** Creates the log of a member whose log ends at the given index when it starts. */
+  public MemberLog(long self, long lastIndex) {
+    this(self, lastIndex, System::nanoTime, LOG::log);
   }
 
   /** Creates a log that writes to the given sink. */
-  MemberLog(long self, BiConsumer<Level, String> lines) {
+  MemberLog(long self, long lastIndex, NanoClock nanoClock, BiConsumer<Level, String> lines) {
     this.self = MemberId.text(self);
+    this.replayEndIndex = lastIndex;
+    this.nanoClock = nanoClock;
     this.lines = lines;
   }
 
@@ -95,6 +105,8 @@ public final class MemberLog implements NodeObserver {
           full
               ? "the disk is full: rejecting writes; free disk space"
               : "the disk has free space again");
+    } else if (event instanceof NodeEvent.Applied next && next.entry().index() < replayEndIndex) {
+      replayed(next.entry().index(), nanoClock.nanos());
     } else if (event instanceof NodeEvent.TurnEnded turn) {
       checkAvailability();
       if (turn.state().role() == RoleName.LEADER) {
@@ -110,6 +122,15 @@ public final class MemberLog implements NodeObserver {
           follower(to).snapshotStarted(meta.index(), turn.nowNanos());
         }
       }
+    }
+  }
+
+  private void replayed(long index, long nowNanos) {
+    if (replayLineNanos == 0) {
+      replayLineNanos = nowNanos;
+    } else if (nowNanos - replayLineNanos >= REPLAY_LINE_NANOS) {
+      replayLineNanos = nowNanos;
+      lines.accept(Level.INFO, "replaying the log: at entry " + index + " of " + replayEndIndex);
     }
   }
 

@@ -2,7 +2,10 @@ package dev.balsa.internal.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.core.Effect;
+import dev.balsa.core.Entry;
+import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
 import dev.balsa.core.MemberState;
 import dev.balsa.core.RoleName;
@@ -13,7 +16,10 @@ import org.junit.jupiter.api.Test;
 
 class MemberLogTest {
   private final List<String> lines = new ArrayList<>();
-  private final MemberLog log = new MemberLog(3, (level, line) -> lines.add(level + " " + line));
+  private long seconds = 100;
+  private final MemberLog log =
+      new MemberLog(
+          3, 13, () -> seconds * 1_000_000_000, (level, line) -> lines.add(level + " " + line));
 
   @Test
   void logsLeaderChanges() {
@@ -37,5 +43,18 @@ class MemberLogTest {
     log.on(new NodeEvent.DiskFull(true));
     log.on(new NodeEvent.DiskFull(false));
     assertThat(lines).hasSize(2).allMatch(line -> line.startsWith("WARNING the disk "));
+  }
+
+  @Test
+  void logsAReplayEveryFiveSecondsUntilItEnds() {
+    for (long index = 1; index <= 30; index++) {
+      seconds++;
+      Entry entry = new Entry(index, 1, EntryKind.COMMAND, Bytes.EMPTY);
+      log.on(new NodeEvent.Applied(entry, Bytes.EMPTY));
+    }
+    assertThat(lines)
+        .containsExactly(
+            "INFO replaying the log: at entry 6 of 13",
+            "INFO replaying the log: at entry 11 of 13");
   }
 }
