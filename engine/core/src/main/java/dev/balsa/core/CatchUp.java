@@ -18,6 +18,10 @@ final class CatchUp {
     this.roundStartNanos = nowNanos;
   }
 
+  long member() {
+    return follower.member();
+  }
+
   /**
    * Starts a new round if the current one is complete, and returns whether the server is caught up
    * and responsive.

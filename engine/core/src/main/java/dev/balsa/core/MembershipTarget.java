@@ -161,6 +161,13 @@ public record MembershipTarget(List<Long> voters, List<Long> learners, List<Addr
     return from(staging).step(staging, staging.next(), staging.voters(), List.of());
   }
 
+  /** Returns a staging configuration in which one member has joined or left the voters. */
+  static Configuration toggled(Configuration staging, long member) {
+    List<Long> old = staging.voters();
+    List<Long> voters = old.contains(member) ? without(old, member) : with(old, member);
+    return from(staging).step(staging, voters, List.of(), staging.next());
+  }
+
   /** Returns the stable configuration that follows a joint one. */
   static Configuration afterJoint(Configuration joint) {
     return from(joint).step(joint, joint.voters(), List.of(), List.of());

@@ -24,6 +24,7 @@ final class Reconfiguration {
   private final ProgressTracker followers;
   private final DiskSpaceRules space;
   private final List<CatchUp> catchingUp = new ArrayList<>();
+  private final List<Long> caughtUp = new ArrayList<>();
   private long catchingUpIndex = -1;
   private boolean waitNoted;
 
@@ -129,10 +130,12 @@ final class Reconfiguration {
       return;
     }
     boolean isReady = now.isJoint() || newVotersHaveCaughtUp(now);
-    if (!isReady || !isCommitted() || !leader.hasCommittedInTerm() || leader.isWriteStalled()) {
+    if (!isCommitted() || !leader.hasCommittedInTerm() || leader.isWriteStalled()) {
       return;
     }
-    if (now.isJoint()) {
+    if (!isReady) {
+      replaceAhead(now);
+    } else if (now.isJoint()) {
       leader.append(MembershipTarget.afterJoint(now));
     } else if (isMajority(now.next(), followers::isResponsive)) {
       state.note(RarePath.CHANGE_CAUGHT_UP);
@@ -140,6 +143,31 @@ final class Reconfiguration {
     } else if (!waitNoted) {
       waitNoted = true;
       state.note(RarePath.CHANGE_WAITS);
+    }
+  }
+
+  /**
+   * Lets a new voter take over from a failed one with the same address, while another new voter
+   * does not respond. A joint configuration cannot list that one, so this changes a single voter
+   * twice (dissertation §4.1). The failed voter leaves first, so no step needs more live servers.
+   */
+  private void replaceAhead(Configuration now) {
+    boolean isBlocked = catchingUp.stream().anyMatch(each -> followers.hasTimedOut(each.member()));
+    if (!isBlocked || !isMajority(now.voters(), followers::isResponsive)) {
+      return;
+    }
+    Configuration before = state.log().configurations().asOf(catchingUpIndex - 1).configuration();
+    boolean hasLeft = before.isStaging() && before.voters().size() > now.voters().size();
+    Configuration withFormer = hasLeft ? before : now;
+    for (long newcomer : caughtUp) {
+      String address = now.address(newcomer);
+      for (long former : withFormer.voters()) {
+        boolean isFailed = hasLeft ? !now.isMember(former) : followers.hasTimedOut(former);
+        if (isFailed && !address.isEmpty() && address.equals(withFormer.address(former))) {
+          leader.append(MembershipTarget.toggled(now, hasLeft ? newcomer : former));
+          return;
+        }
+      }
     }
   }
 
@@ -166,12 +194,13 @@ final class Reconfiguration {
         }
       }
     }
-    boolean allReady = true;
+    caughtUp.clear();
     for (CatchUp each : catchingUp) {
-      // Every member must be asked, because the call also starts its next round.
-      allReady &= each.isReady(lastIndex, nowNanos, state.timeouts().electionNanos());
+      if (each.isReady(lastIndex, nowNanos, state.timeouts().electionNanos())) {
+        caughtUp.add(each.member());
+      }
     }
-    return allReady;
+    return caughtUp.size() == catchingUp.size();
   }
 
   /** Returns whether a committed, non-joint configuration excludes this leader from the voters. */

@@ -129,6 +129,16 @@ public final class ReplicaReplacement {
         .findFirst();
   }
 
+  /**
+   * Returns whether a member is a replacement whose number still belongs to another directory. If a
+   * configuration drops it, only its attempt to rejoin has ended, and the leader admits it again.
+   */
+  public static boolean isPending(Configuration latest, long member) {
+    return MemberId.isSuccessor(member)
+        && latest.members().stream()
+            .anyMatch(other -> other != member && MemberId.isSameNumber(other, member));
+  }
+
   private static Stream<Long> targets(Configuration now) {
     return Stream.concat(now.targetVoters().stream(), now.learners().stream());
   }

@@ -8,14 +8,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.MembershipTarget;
+import dev.balsa.core.Message;
 import dev.balsa.core.RoleName;
+import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeStatus;
+import dev.balsa.node.PeerMessage;
 import dev.balsa.node.RemovedException;
 import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.driver.SteppedCluster.Member;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.Seeds;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests membership changes (dissertation chapter 4) from the client's perspective. */
 class MembershipTest {
@@ -284,6 +291,110 @@ class MembershipTest {
       leader.consensus().doWork();
       leader.stop();
       assertUnknown(open);
+    }
+  }
+
+  private static long successorOf(SteppedCluster cluster, long member) {
+    return MemberId.successor(member, cluster.random::nextLong);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1, 2, 3})
+  void replacementsVoteWhileAnAddedVoterHasNotStarted(long run) {
+    int size = run % 2 == 0 ? 3 : 5;
+    try (SteppedCluster cluster = new SteppedCluster(directory, size, Seeds.FIRST + run)) {
+      Member leader = cluster.leader();
+      List<Long> others = voters(leader).stream().filter(id -> id != leader.id()).toList();
+      others.forEach(id -> changed(cluster, now -> now.at(id, "host:" + id)));
+      var addition = leader.node().changeMembers(now -> now.withVoter(9, "host:9"));
+      cluster.advance(100);
+      List<Long> successors = new ArrayList<>();
+      for (long lost : others.subList(0, size / 2)) {
+        long successor = successorOf(cluster, lost);
+        successors.add(successor);
+        cluster.kill(lost);
+        cluster.join(successor);
+        var unused =
+            leader.node().changeMembers(now -> now.replacing(lost, successor, "host:" + lost));
+        cluster.advance(50);
+      }
+      cluster.until("the replacements vote", () -> voters(leader).containsAll(successors));
+      cluster.advance(100);
+      assertThat(voters(leader)).hasSize(size);
+      assertThat(addition).isNotDone();
+
+      cluster.kill(leader.id());
+      CompletableFuture<Bytes> write = cluster.leader().propose("x");
+      cluster.until("a write succeeds without the leader", write::isDone);
+      assertResult(write, "1");
+      Member added = cluster.join(9);
+      cluster.until("the added member votes", () -> voters(added).contains(9L));
+    }
+  }
+
+  @Test
+  void respondingVoterStaysUntilEveryNewVoterHasCaughtUp() {
+    try (SteppedCluster cluster = cluster(3)) {
+      long old = cluster.follower().id();
+      changed(cluster, now -> now.at(old, "d:1"));
+      cluster.join(4);
+      Member leader = leading(cluster);
+      var unused =
+          leader.node().changeMembers(now -> now.replacing(old, 4, "d:1").withVoter(9, "e:1"));
+      cluster.advance(2_000);
+      assertThat(voters(leader)).containsExactly(1L, 2L, 3L);
+    }
+  }
+
+  @Test
+  void replacementWhosePromotionIsDiscardedKeepsWaiting() {
+    try (SteppedCluster cluster = cluster(3)) {
+      Member leader = cluster.leader();
+      long former = cluster.follower().id();
+      long id = successorOf(cluster, former);
+      Member replacement = cluster.join(id);
+      cluster.network.lose(message ->
+          message instanceof PeerMessage.Consensus(Message.AppendEntries append)
+              && append.from() == leader.id()
+              && append.to() != id
+              && leader.node().status().members().configuration().isJoint());
+      var unused = leader.node().changeMembers(now -> now.replacing(former, id, ""));
+      cluster.until("it has the joint configuration", () -> voters(replacement).contains(id));
+      cluster.kill(leader.id());
+      cluster.network.isolate(id);
+      changed(cluster, now -> now.replacing(id, former, ""));
+      cluster.network.heal();
+      cluster.advance(2_000);
+      assertThat(replacement.failure()).isNull();
+
+      changed(cluster, now -> now.replacing(former, id, ""));
+      cluster.until("it is a member", () -> !replacement.node().status().members().isChanging());
+      assertThat(voters(replacement)).contains(id);
+      assertThat(replacement.failure()).isNull();
+    }
+  }
+
+  @Test
+  void replacementStopsOnlyWhenItsNumberIsRemoved() {
+    try (SteppedCluster cluster = cluster(3)) {
+      long former = cluster.follower().id();
+      long id = successorOf(cluster, former);
+      Member replacement = cluster.join(id);
+      Member leader = leading(cluster);
+      for (boolean keepsNumber : List.of(true, false)) {
+        var unused =
+            leader.node().changeMembers(now -> now.replacing(former, id, "").withVoter(9, ""));
+        cluster.advance(200);
+        changed(
+            cluster,
+            now ->
+                keepsNumber
+                    ? now.without(9).replacing(id, former, "")
+                    : now.without(9).without(id));
+        cluster.advance(200);
+        assertThat(replacement.node().status().phase())
+            .isEqualTo(keepsNumber ? NodeStatus.Phase.RUNNING : NodeStatus.Phase.REMOVED);
+      }
     }
   }
 }

@@ -6,7 +6,8 @@ import dev.balsa.core.EntryKind;
 
 /**
  * Any two majorities of consecutive configurations intersect (§6). Either the voters are unchanged,
- * or one configuration is joint and the other's voters are one of its halves.
+ * or they differ by one during staging, or one configuration is joint and the other's voters are
+ * one of its halves.
  */
 final class ConfigurationsOverlap implements Property {
   private final ObservedCluster cluster;
@@ -29,11 +30,17 @@ final class ConfigurationsOverlap implements Property {
     boolean overlap =
         next.isJoint()
             ? !before.isJoint() && next.outgoing().equals(before.voters())
-            : next.voters().equals(before.voters());
+            : next.voters().equals(before.voters()) || isSingleStep(before, next);
     if (!overlap) {
       throw new InvariantViolation(
           "consecutive configurations have overlapping majorities",
           member + " appends " + next + " at index " + entry.index() + " after " + before);
     }
+  }
+
+  private static boolean isSingleStep(Configuration before, Configuration next) {
+    long changed =
+        before.members().stream().filter(id -> before.votes(id) != next.votes(id)).count();
+    return before.isStaging() && before.next().equals(next.next()) && changed == 1;
   }
 }

@@ -2,6 +2,7 @@ package dev.balsa.simulator.invariants;
 
 import dev.balsa.core.ConfigurationAt;
 import dev.balsa.core.Effect;
+import dev.balsa.node.ReplicaReplacement;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,7 +24,8 @@ final class RemovalNoticeIsValid implements Property {
   @Override
   public void afterTurn(MemberObservation member, long nowNanos, List<Effect> effects) {
     for (int i = 0; i < effects.size(); i++) {
-      if (effects.get(i) instanceof Effect.Removed removed) {
+      if (effects.get(i) instanceof Effect.Removed removed
+          && !ReplicaReplacement.isPending(cluster.activeConfiguration(member), member.id)) {
         told.add(new Told(member, removed.index()));
         check(told.getLast());
       }

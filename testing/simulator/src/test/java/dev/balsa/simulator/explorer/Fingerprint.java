@@ -50,6 +50,8 @@ final class Fingerprint {
               "core.Leader.oldTermNoted",
               "core.Reconfiguration.waitNoted",
               "core.Follower.respondedBeforeDurable",
+              // A value that is computed again before each use.
+              "core.Reconfiguration.caughtUp",
               // Values without effect, because every snapshot of a model needs space.
               "core.SnapshotTail.catchUpIndex",
               "core.SnapshotTail.backlogMax",
