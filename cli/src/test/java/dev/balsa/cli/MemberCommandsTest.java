@@ -116,7 +116,7 @@ class MemberCommandsTest {
     }
   }
 
-  /** Both cases mostly wait, for ten election timeouts, so they run at the same time. */
+  /** Both cases mostly wait, so they run at the same time. */
   @Test
   void membersRejoinAfterDataLoss() throws Exception {
     try (Group first = new Group();
@@ -184,9 +184,6 @@ class MemberCommandsTest {
             3,
             () -> {
               assertThat(group.run("member list").out()).contains("3~").doesNotContain(formerId);
-              // A server process restarts itself after this rejection.
-              assertThat(failure(group.start(3, SIZE - 1, EXISTING, "--rejoin")).code())
-                  .isEqualTo(ExitCode.RETIRED);
               group.start(3, SIZE - 1, EXISTING, "--rejoin");
             });
     assertThat(added.code()).as(added.err()).isZero();

@@ -182,7 +182,7 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
             .toList();
     return new MemberIdentity(
         MemberConfig.nameOf(cluster.clusterId()),
-        MemberId.number(id),
+        cluster.started().contains(id) ? MemberId.number(id) : id,
         members,
         joins,
         cluster.aliases());

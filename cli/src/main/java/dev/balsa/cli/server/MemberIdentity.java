@@ -32,12 +32,17 @@ import org.jspecify.annotations.Nullable;
  * Identifies the member and its cluster, from the flags at the first start, and from the data
  * directory afterward.
  *
+ * @param id the member's number, or the ID under which it was added if it has not run yet
  * @param members the initial addresses; addresses in the log take precedence
  * @param joins whether the member was added to an existing cluster
  * @param aliases etcd's IDs of the initial members
  */
 record MemberIdentity(
-    String clusterName, long number, List<Member> members, boolean joins, List<Long> aliases) {
+    String clusterName, long id, List<Member> members, boolean joins, List<Long> aliases) {
+  long number() {
+    return MemberId.number(id);
+  }
+
   static MemberIdentity of(Flags flags, Security security)
       throws IOException, InterruptedException {
     StoredMember stored = stored(flags);
@@ -223,6 +228,6 @@ record MemberIdentity(
             .directory(flags.memberDirectory())
             .listen(flags.urls(Flag.LISTEN_PEER_URLS).getFirst().address())
             .security(security);
-    return joins ? cluster.joining() : cluster;
+    return joins ? cluster.joiningAs(id) : cluster;
   }
 }

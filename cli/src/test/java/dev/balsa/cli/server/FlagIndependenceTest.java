@@ -130,7 +130,8 @@ class FlagIndependenceTest {
         PEERS + " initial-cluster-token=t initial-advertise-peer-urls=https://127.0.0.1:2380",
         "member=2 advertisement.name=m members cluster.name aliases peerUrls=[https://127.0.0.1:2380]"),
     RESTARTED("", ""),
-    JOINING("initial-cluster-state=existing", "joins=true cluster.name=found aliases=[5]"),
+    JOINING(
+        "initial-cluster-state=existing", "joins=true addedId=1 cluster.name=found aliases=[5]"),
     REJOINING(
         PEERS + " rejoin=true",
         "rejoins=true member=2 advertisement.name=m members cluster.name aliases"),

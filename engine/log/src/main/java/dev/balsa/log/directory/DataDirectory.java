@@ -121,7 +121,7 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
                 disk,
                 directory,
                 clusterId,
-                succeeds ? MemberId.successor(memberId, random) : memberId,
+                succeeds ? MemberId.successor(MemberId.number(memberId), random) : memberId,
                 succeeds ? Bootstrap.JOINING.withAliases(bootstrap.aliases()) : bootstrap,
                 highestLevel,
                 acceptsFenced,

@@ -210,7 +210,7 @@ public final class AdminService {
 
   /**
    * Returns the ID under which to add a member. Clients must not see the ID of a removed member
-   * again, so a used number gets a placeholder, which the new member replaces when it joins.
+   * again, so a used number gets random bits, which the new member adopts when it joins.
    */
   private long unusedId(long number) {
     return number <= member.ids().aliases().size() || member.hasMet().test(number)

@@ -266,7 +266,7 @@ public record MemberAssembly(
       return DataDirectory.open(
           path,
           cluster.clusterId(),
-          member,
+          cluster.part().addedId() == 0 ? member : cluster.part().addedId(),
           cluster.bootstrap().withAliases(cluster.part().aliases()),
           cluster.part().build().highestLevel(),
           acceptsFenced,

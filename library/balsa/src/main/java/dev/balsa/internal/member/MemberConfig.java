@@ -57,11 +57,16 @@ public record MemberConfig(
     static final Network DEFAULT = new Network(null, new Security.LoopbackOnly(), NetListener.NONE);
   }
 
-  /** How a member takes part in the cluster. */
+  /**
+   * How a member takes part in the cluster.
+   *
+   * @param addedId the ID of a joining member's new directory, or 0 for the member's number
+   */
   @RecordBuilder
   @RecordBuilder.Options(buildMethodName = "create") // a component is named build
   public record Part(
       boolean joins,
+      long addedId,
       boolean rejoins,
       boolean formsWithAll,
       List<MachineType<?, ?, ?>> machines,
@@ -71,7 +76,7 @@ public record MemberConfig(
       implements MemberConfigPartBuilder.With {
     /** An initial member without custom state machines. */
     static final Part DEFAULT =
-        new Part(false, false, false, List.of(), Build.current(), List.of(), null);
+        new Part(false, 0, false, false, List.of(), Build.current(), List.of(), null);
 
     /** Returns whether etcd's clients know the members by other IDs, as in a cluster of servers. */
     boolean hasEtcdIds() {
@@ -206,6 +211,11 @@ public record MemberConfig(
    */
   public MemberConfig joining() {
     return part(part.withJoins(true));
+  }
+
+  /** Like {@link #joining()}, for a member that knows the ID under which it was added. */
+  public MemberConfig joiningAs(long id) {
+    return part(part.withJoins(true).withAddedId(id));
   }
 
   /** Returns a copy for a member that replaces a lost directory; see docs/server/repair.md. */
