@@ -38,6 +38,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @SystemTest
 class EtcdClusterTest {
@@ -252,6 +254,69 @@ class EtcdClusterTest {
     assertThat(a.http("GET /metrics"))
         .as("a removed member is not reported as unreachable")
         .containsOnlyOnce("balsa_peer_connected{");
+  }
+
+  /** The directory of the member may or may not record its removal. */
+  @ParameterizedTest
+  @CsvSource({
+    "voter, running, address",
+    "voter, stopped, number",
+    "learner, running, nothing",
+    "learner, stopped, address"
+  })
+  void removedMemberStopsOnItsOldData(String role, String whenRemoved, String reused)
+      throws Exception {
+    String endpoint = "--endpoints=127.0.0.1:" + a.clientPort;
+    String address = "127.0.0.1:" + b.peerPort;
+    a.start().ready();
+    a.add(c.peerUrl(), false);
+    c.start(EXISTING, initialCluster(a, c)).ready();
+    assertThat(Run.client("member", "add", "7", address, "--learner", endpoint).code()).isZero();
+    b.start(EXISTING, initialCluster(a, b, c)).ready();
+    if (role.equals("voter")) {
+      assertThat(Run.client("member", "promote", "7", endpoint).code()).isZero();
+    }
+    a.put("k", "v");
+    assertThat(b.get("k")).isEqualTo("v");
+    if (whenRemoved.equals("stopped")) {
+      b.close();
+    }
+    assertThat(Run.client("member", "remove", "7", endpoint).code()).isZero();
+    if (whenRemoved.equals("running")) {
+      assertThat(b.failure()).hasMessageContaining("was removed");
+      b.close();
+    }
+    if (!reused.equals("nothing")) {
+      String number = reused.equals("number") ? "7" : "8";
+      assertThat(Run.client("member", "add", number, address, "--learner", endpoint).code())
+          .isZero();
+    }
+
+    assertThat(b.start().failure()).hasMessageContaining("was removed");
+
+    stop();
+    b.start("--force-new-cluster").ready();
+    assertThat(b.get("k")).isEqualTo("v");
+  }
+
+  @Test
+  void memberWithAUsedNumberKeepsTheIdUnderWhichItWasAdded() throws Exception {
+    String endpoint = "--endpoints=127.0.0.1:" + a.clientPort;
+    a.start().ready();
+    Set<Long> ids = new HashSet<>();
+    for (int run = 0; run < 2; run++) {
+      Run.client("member", "add", "7", "127.0.0.1:" + b.peerPort, "--learner", endpoint);
+      long id = a.members().stream().filter(Member::getIsLearner).findAny().orElseThrow().getID();
+      b.directory = directory.resolve("run-" + run);
+      b.start(EXISTING, initialCluster(a, b)).ready();
+      assertThat(b.id()).isEqualTo(id);
+      assertThat(ids.add(id)).isTrue();
+      b.close();
+      b.start().ready();
+      assertThat(b.id()).isEqualTo(id);
+      remove(a, id);
+      b.close();
+    }
   }
 
   @Test

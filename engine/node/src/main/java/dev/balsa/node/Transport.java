@@ -73,5 +73,13 @@ public interface Transport extends AutoCloseable {
      * member's build does not support. A node then stops.
      */
     default void levelUnsupported(int level) {}
+
+    /**
+     * Returns the index of the latest configuration if it is committed and excludes the given
+     * member, and otherwise 0. Must not block.
+     */
+    default long absentSince(long member) {
+      return 0;
+    }
   }
 }

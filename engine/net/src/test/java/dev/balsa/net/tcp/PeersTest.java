@@ -181,4 +181,20 @@ class PeersTest {
           .hasMessage("members 2 and 3 share the address " + members.address(2));
     }
   }
+
+  @Test
+  void dialsRemovedMemberOnlyWhileItIsConnected() {
+    try (Node one = node(1, 2, 3).start()) {
+      one.awaitEvent("unreachable 3");
+      one.transport().members(new Configuration(List.of(1L, 2L)));
+      one.await("it is dropped", node -> node.link(3) == null);
+      try (Node three = node(3, 1).start()) {
+        one.awaitConnected(3);
+        one.send(3, Members.heartbeat(1, 3, 1));
+        three.awaitMessages(1);
+      }
+      one.await("it is dropped again", node -> node.link(3) == null);
+      assertThat(one.transport().status()).containsOnlyKeys(2L);
+    }
+  }
 }

@@ -138,7 +138,8 @@ class ProvisionalPeersTest {
   /** The configuration must include both members; a blank directory has no configuration. */
   @Test
   void rejectsPeerWhoseConfigurationLacksEitherMember() {
-    for (List<Long> voters : List.of(List.of(1L, FIRST), List.of(1L, 3L), List.of(1L, 2L, 3L))) {
+    for (List<Long> voters :
+        List.of(List.of(1L, 2L, FIRST), List.of(1L, 3L), List.of(1L, 2L, 3L))) {
       try (Node three = three(2).start();
           Node two = returned(FIRST, voters.toArray(Long[]::new)).start()) {
         two.awaitRejection(Direction.OUTBOUND, true, RejectionReason.UNKNOWN_MEMBER);

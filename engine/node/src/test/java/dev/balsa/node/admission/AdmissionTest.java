@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
+import dev.balsa.core.Message;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.log.directory.MemberId;
@@ -197,5 +198,65 @@ class AdmissionTest {
                 new ExistingConnection(1, ExistingConnection.Liveness.DEAD),
                 0))
         .isEqualTo(new Verdict.Admit(true, false));
+  }
+
+  private static Configuration withLearner(long learner) {
+    return new Configuration(List.of(1L, 3L), List.of(), List.of(learner), List.of(), List.of());
+  }
+
+  /** Returns member 2, which knew only member 1 at startup. */
+  private static Admission restarted(long id, Configuration... configurations) {
+    List<KnownPeer> known = List.of(identity(1, 1, 11).knownPeer());
+    Admission admission =
+        new Admission(identity(id, 1, 11), Build.current(), MEMBERS, known, KnownPeer.MAX);
+    List.of(configurations).forEach(admission::configured);
+    return admission;
+  }
+
+  @Test
+  void onlyMembersOfTheConfigurationAreSought() {
+    Admission admission = member(1, 11);
+    assertThat(admission.isSought(2)).as("before it has a configuration").isTrue();
+    admission.configured(new Configuration(List.of(1L, 3L)));
+    assertThat(admission.isSought(2)).isFalse();
+    assertThat(admission.isSought(3)).isTrue();
+    assertThat(check(admission, hello(identity(2, 1, 11), 1, true)))
+        .isInstanceOf(Verdict.Admit.class);
+  }
+
+  @Test
+  void rejectionTellsOnlyAFormerMemberOfItsRemoval() {
+    Admission peer = member(1, 11);
+    Hello hello = hello(identity(2, 1, 11), 1, false);
+    Verdict.Reject unknown = new Verdict.Reject(RejectionReason.UNKNOWN_MEMBER, "unknown");
+    String notice = peer.withRemoval(unknown, hello, 57).text();
+    Admission removed = restarted(2, withLearner(2), withLearner(4));
+    assertThat(removed.removal(notice, 101))
+        .isEqualTo(new Message.PreVoteResponse(1, 2, 0, 0, false, 57, 0));
+
+    assertThat(removed.removal(notice, 103)).as("from a stranger").isNull();
+    assertThat(removed.removal(unknown.text(), 101)).isNull();
+    assertThat(restarted(2, withLearner(4)).removal(notice, 101)).as("not added yet").isNull();
+    assertThat(peer.withRemoval(unknown, hello, 0)).isEqualTo(unknown);
+    assertThat(peer.withRemoval(unknown, hello(identity(2, 1, 12), 1, false), 57))
+        .as("a member of another cluster")
+        .isEqualTo(unknown);
+    Verdict.Reject fenced = new Verdict.Reject(DIRECTORY_CHANGED, "changed");
+    assertThat(peer.withRemoval(fenced, hello, 57)).isEqualTo(fenced);
+  }
+
+  @Test
+  void memberThatDoesNotCampaignAsksForItsRemoval() {
+    Identity known = identity(1, 1, 11);
+    Identity stranger = identity(3, 1, 11);
+    assertThat(restarted(2, withLearner(2)).removalQuery(stranger))
+        .isEqualTo(new Message.PreVote(2, 3, 0, 0, 0));
+    Admission removed = restarted(2, withLearner(2), withLearner(4));
+    assertThat(removed.removalQuery(known)).isNotNull();
+    assertThat(removed.removalQuery(stranger)).isNull();
+    assertThat(restarted(2, withLearner(4)).removalQuery(known)).as("not added yet").isNull();
+    assertThat(restarted(2, new Configuration(List.of(1L, 2L))).removalQuery(known)).isNull();
+    long successor = MemberId.successor(2, () -> 5);
+    assertThat(restarted(successor, withLearner(successor)).removalQuery(known)).isNull();
   }
 }
