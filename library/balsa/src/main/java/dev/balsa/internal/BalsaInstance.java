@@ -35,6 +35,7 @@ import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.AsyncCall;
 import dev.balsa.internal.threads.Callback;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.InstanceState;
 import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.recipes.DistributedBarrier;
@@ -63,7 +64,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -82,9 +82,7 @@ public abstract class BalsaInstance implements Balsa {
   /** In the order of their start, so that a simulation stops them in a repeatable order. */
   private final Set<AsyncCall<?>> asyncCalls = Collections.synchronizedSet(new LinkedHashSet<>());
 
-  private final AtomicBoolean closeStarted = new AtomicBoolean();
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
-  private volatile boolean rejectsAsyncCalls;
 
   /**
    * Creates an instance without sending a request.
@@ -284,18 +282,19 @@ public abstract class BalsaInstance implements Balsa {
   public <R extends @Nullable Object> CompletableFuture<R> async(Callable<R> call) {
     RetriedCode.check();
     AsyncCall<R> created =
-        AsyncCall.create(
-            requests.threads(), Objects.requireNonNull(call, "call"), closeStarted::get);
+        AsyncCall.create(threads(), Objects.requireNonNull(call, "call"), requests.state());
     asyncCalls.add(created);
     var unused = created.finished().thenRun(() -> asyncCalls.remove(created));
-    boolean isStopped = rejectsAsyncCalls || requests.backend().stopped().isDone();
+    boolean isStopped =
+        requests.state().isAtLeast(InstanceState.Phase.FLUSHING)
+            || requests.backend().stopped().isDone();
     return isStopped ? created.reject() : created.start();
   }
 
   @Override
   public final void close() {
     RetriedCode.check();
-    if (closeStarted.getAndSet(true)) {
+    if (!requests.state().beginClose()) {
       // The first call may be waiting for this thread.
       if (!Callback.isCalling()
           && List.copyOf(asyncCalls).stream().noneMatch(AsyncCall::isCurrent)
@@ -319,14 +318,14 @@ public abstract class BalsaInstance implements Balsa {
   private void endWork() {
     // Closing must not interrupt the thread that closes.
     asyncCalls.removeIf(AsyncCall::isCurrent);
-    recipes.beginClose();
-    Deadline deadline = recipes.requestDeadline();
-    CompletableFuture<?> interrupted = stopAsyncCalls();
-    closeCallbacks();
-    // The interrupted code may still close its holds and elections, and start further calls.
-    deadline.awaitUninterruptibly(interrupted);
-    recipes.close();
-    rejectsAsyncCalls = true;
+    recipes.close(() -> {
+      Deadline deadline = recipes.requestDeadline();
+      CompletableFuture<?> interrupted = stopAsyncCalls();
+      closeCallbacks();
+      // The interrupted code may still close its holds and elections, and start further calls.
+      deadline.awaitUninterruptibly(interrupted);
+    });
+    requests.state().advanceTo(InstanceState.Phase.FLUSHING);
     requests.track(stopAsyncCalls());
     requests.awaitAsyncWrites();
   }

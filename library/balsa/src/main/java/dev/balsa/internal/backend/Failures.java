@@ -83,11 +83,6 @@ public final class Failures {
     return failure.getCause() instanceof KvException rejected ? rejected.error() : null;
   }
 
-  /** Returns whether a failure only says that the member or client has been closed. */
-  public static boolean isClosed(RuntimeException failure) {
-    return failure instanceof RejectedException rejected && rejected.reason() == Reason.CLOSED;
-  }
-
   /** Rethrows a failure unless the store rejected the request with the expected error. */
   public static void throwUnless(RequestFailedException failure, KvError expected) {
     if (storeError(failure) != expected) {

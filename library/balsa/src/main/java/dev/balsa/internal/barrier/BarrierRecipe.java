@@ -4,12 +4,12 @@ import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
-import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.holds.KeyCreation;
 import dev.balsa.internal.holds.LeasedKey;
 import dev.balsa.internal.holds.RecipeContext;
 import dev.balsa.internal.requests.Retries;
+import dev.balsa.internal.threads.CloseScope;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.Compare;
@@ -70,11 +70,11 @@ public record BarrierRecipe(RecipeContext context, Bytes prefix, int parties)
           if (round != 0) {
             return round;
           }
-          context.lease().requireOpen();
+          context.state().requireOpen();
         } catch (InterruptedException interrupted) {
           return leaveAfter(interrupted, all, own);
         } catch (RejectedException rejected) {
-          throw Failures.isClosed(rejected) && all.mayPass(own) ? unknown(rejected) : rejected;
+          throw CloseScope.isRejection(rejected) && all.mayPass(own) ? unknown(rejected) : rejected;
         } finally {
           own.abandon();
         }

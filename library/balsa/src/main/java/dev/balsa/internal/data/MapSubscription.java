@@ -8,6 +8,7 @@ import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.Retries;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Callback;
+import dev.balsa.internal.threads.CloseScope;
 import dev.balsa.internal.threads.SerialTask;
 import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyRange;
@@ -141,8 +142,7 @@ final class MapSubscription<K, V> implements WatchListener {
   @Override
   public void onFailure(RuntimeException failure) {
     RuntimeException cause = Failures.convert(failure);
-    if (!(cause instanceof RejectedException rejected
-        && rejected.reason() == RejectedException.Reason.CLOSED)) {
+    if (!CloseScope.isRejection(cause)) {
       LOGGER.log(System.Logger.Level.ERROR, "a listener has stopped: " + failure.getMessage());
     }
     callback.end(cause);

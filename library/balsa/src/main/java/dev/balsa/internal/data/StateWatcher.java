@@ -9,6 +9,7 @@ import dev.balsa.internal.holds.KeyCache;
 import dev.balsa.internal.holds.RecipeContext;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Callback;
+import dev.balsa.internal.threads.CloseScope;
 import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.internal.threads.SerialTask;
 import dev.balsa.kv.requests.KeyValue;
@@ -93,7 +94,7 @@ public final class StateWatcher<E, S> {
   public static <E, S> Subscription start(
       RecipeContext context, RangeRequest range, Format<E, S> format, Listener<S> listener) {
     RetriedCode.check();
-    context.lease().requireOpen();
+    context.state().requireOpen();
     var follower = new StateWatcher<>(context, range, format, listener);
     follower.callback.whenEnded(follower.changes::close);
     // Each watcher reads the range itself, so its first state includes every write that has been
@@ -212,7 +213,7 @@ public final class StateWatcher<E, S> {
     @Override
     protected void onFailure(RuntimeException failure) {
       RuntimeException cause = Failures.convert(failure);
-      if (!callback.hasEnded() && !Failures.isClosed(cause)) {
+      if (!callback.hasEnded() && !CloseScope.isRejection(cause)) {
         LOGGER.log(
             System.Logger.Level.ERROR,
             "no longer following " + StateWatcher.this + ": " + cause.getMessage());

@@ -12,6 +12,7 @@ import dev.balsa.internal.requests.Retries;
 import dev.balsa.internal.threads.AsyncCall;
 import dev.balsa.internal.threads.Callback;
 import dev.balsa.internal.threads.CallbackList;
+import dev.balsa.internal.threads.CloseScope;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.LeaderCallbacks;
 import dev.balsa.internal.threads.RetriedCode;
@@ -36,7 +37,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A participant in an election, which may campaign, observe, or both. */
-public final class ElectionRecipe implements LeaderElection, RecipeContext.Participant {
+public final class ElectionRecipe implements LeaderElection, RecipeContext.Participant, CloseScope {
   private static final System.Logger LOGGER = AsyncLogger.of(LeaderElection.class);
 
   /** The pause after a failure of onLeader, or one that an operator must correct. */
@@ -109,7 +110,7 @@ public final class ElectionRecipe implements LeaderElection, RecipeContext.Parti
     if (isClosed) {
       throw closed();
     }
-    context.lease().requireOpen();
+    context.state().requireOpen();
     endWithInstance();
   }
 
@@ -143,7 +144,7 @@ public final class ElectionRecipe implements LeaderElection, RecipeContext.Parti
         if (thrown instanceof InterruptedException && callbacks.term() != token) {
           return; // This is how the work of a leader normally ends.
         }
-        if ((isClosed || context.lease().isClosing()) && Callback.isInterruptOrRejection(thrown)) {
+        if (isCausedByClose(thrown)) {
           endTerm(token); // Otherwise, closing could find a leader whose work may be running.
           return;
         }
@@ -155,6 +156,11 @@ public final class ElectionRecipe implements LeaderElection, RecipeContext.Parti
         endTerm(token);
       }
     });
+  }
+
+  @Override
+  public boolean isClosing() {
+    return isClosed || context.state().isClosing();
   }
 
   private void endTerm(long token) {
@@ -431,8 +437,7 @@ public final class ElectionRecipe implements LeaderElection, RecipeContext.Parti
 
   private void closeAfter(Exception failure) {
     if (!isClosed) {
-      if (!(failure instanceof RejectedException rejected
-          && rejected.reason() == RejectedException.Reason.CLOSED)) {
+      if (!CloseScope.isRejection(failure)) {
         LOGGER.log(System.Logger.Level.WARNING, "leaving " + this + ": " + failure.getMessage());
       }
       closeCause = failure;

@@ -106,7 +106,7 @@ public final class Acquisition {
       key.abandon();
       own = null;
       queue.throwIfFailed();
-      context.lease().requireOpen();
+      context.state().requireOpen();
       if (deadline.hasExpired()) {
         return false;
       }

@@ -5,6 +5,7 @@ import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.InstanceState;
 import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.KvError;
@@ -14,7 +15,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -39,12 +39,10 @@ public final class GrantedLease {
   /** The keys held by the application, each with the thread that acquired it. */
   private final Map<LeasedKey, Thread> holders = new HashMap<>();
 
+  /** Raised when a holder is removed or the lease is lost. */
+  private final Signal released = new Signal();
+
   private volatile Renewal acknowledged;
-  private volatile boolean isClosing;
-
-  /** Completes when a holder is removed or the lease is lost. Guarded by this. */
-  private CompletableFuture<Boolean> released = new CompletableFuture<>();
-
   private volatile @Nullable String lossReason;
 
   public GrantedLease(Requests requests, long id, Renewal grant) {
@@ -90,7 +88,7 @@ public final class GrantedLease {
       lossReason = reason;
       ended = List.copyOf(keys);
     }
-    wakeClosers();
+    released.raise();
     ended.forEach(key -> key.lose(reason));
     lost.raise();
   }
@@ -122,10 +120,11 @@ public final class GrantedLease {
 
   /** Records that the calling thread holds a key. Returns false if the instance is closing. */
   synchronized boolean addHolder(LeasedKey key) {
-    if (!isClosing) {
-      holders.put(key, Thread.currentThread());
+    if (isDraining()) {
+      return false;
     }
-    return !isClosing;
+    holders.put(key, Thread.currentThread());
+    return true;
   }
 
   /** Transfers a key that is already held to the calling thread. */
@@ -137,29 +136,17 @@ public final class GrantedLease {
     synchronized (this) {
       holders.remove(key);
     }
-    if (isClosing) {
-      wakeClosers();
-    }
+    released.raise();
   }
 
-  private void wakeClosers() {
-    CompletableFuture<Boolean> waiting;
-    synchronized (this) {
-      waiting = released;
-      released = new CompletableFuture<>();
-    }
-    waiting.complete(true);
+  boolean isDraining() {
+    return requests.state().isAtLeast(InstanceState.Phase.DRAINING);
   }
 
-  boolean isClosing() {
-    return isClosing;
-  }
-
-  /** Stops granting holds, and removes this instance's waiters from their queues. */
-  void beginClose() {
+  /** Removes this instance's waiters from their queues, once it grants no more holds. */
+  void abandonWaiters() {
     List<LeasedKey> waiters;
     synchronized (this) {
-      isClosing = true;
       waiters = keys.stream().filter(key -> !holders.containsKey(key)).toList();
     }
     waiters.forEach(LeasedKey::abandon);
@@ -179,17 +166,13 @@ public final class GrantedLease {
 
   /** Waits until all other threads have released their holds, or the lease is lost. */
   void awaitOtherHolders(Deadline deadline) {
-    while (!deadline.hasExpired() && !NonBlocking.isActive()) {
-      CompletableFuture<Boolean> next;
-      synchronized (this) {
-        if (lossReason != null
-            || holders.values().stream().allMatch(Thread.currentThread()::equals)) {
-          return;
-        }
-        next = released;
-      }
-      deadline.awaitUninterruptibly(next);
+    while (!deadline.hasExpired() && !NonBlocking.isActive() && hasOtherHolders()) {
+      released.awaitUninterruptibly(deadline);
     }
+  }
+
+  private synchronized boolean hasOtherHolders() {
+    return lossReason == null && !holders.values().stream().allMatch(Thread.currentThread()::equals);
   }
 
   /** Renews the lease until it is lost, and runs a task that does not block after each attempt. */

@@ -83,7 +83,7 @@ public class LeasedKey implements Hold {
     cache.attach(this);
     if (!isOpen()) {
       unwatch();
-    } else if (lease.isClosing()) {
+    } else if (lease.isDraining()) {
       abandon();
     }
   }

@@ -8,6 +8,7 @@ import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.CallbackList;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.InstanceState;
 import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.PutRequest;
@@ -63,12 +64,6 @@ public final class RecipeContext {
   private final Map<Record, KeyCache> caches = new LinkedHashMap<>();
   private final IdentityHashMap<KeyCache, Record> cacheIds = new IdentityHashMap<>();
 
-  /** The elections that were open when closing began. Confined to the closing thread. */
-  private List<Participant> closingElections = List.of();
-
-  /** The deletions of registered keys. Confined to the closing thread. */
-  private CompletableFuture<?> deletions = CompletableFuture.completedFuture(true);
-
   /**
    * Creates a context that stops when the backend does.
    *
@@ -109,6 +104,10 @@ public final class RecipeContext {
 
   public Requests requests() {
     return requests;
+  }
+
+  public InstanceState state() {
+    return requests.state();
   }
 
   public SharedLease lease() {
@@ -207,25 +206,29 @@ public final class RecipeContext {
     List.copyOf(elections).forEach(Participant::onInstanceStopped);
   }
 
-  /** Ends the listeners, stops granting holds, and then tells elections to stop. Never waits. */
-  public void beginClose() {
+  /**
+   * Ends the listeners, stops granting holds, and tells elections to stop. Then waits for them, and
+   * for the holds that remain.
+   *
+   * @param endOtherWork runs between the two, and may wait
+   */
+  public void close(Runnable endOtherWork) {
     List<KeyCache> open;
     synchronized (this) {
       open = List.copyOf(caches.values());
     }
     // Registered keys are deleted now, because another hold may keep the lease from being revoked.
-    deletions =
+    CompletableFuture<?> deletions =
         CompletableFuture.allOf(
             open.stream().map(KeyCache::onInstanceClosing).toArray(CompletableFuture<?>[]::new));
     // A listener that has ended does not report the rejection of its pending acquisition.
     requests.listeners().end(null);
     lease.beginClose();
-    closingElections = List.copyOf(elections);
+    List<Participant> closingElections = List.copyOf(elections);
     closingElections.forEach(Participant::onInstanceClosing);
-  }
 
-  /** Waits for what {@link #beginClose} has told to stop, and for the holds that remain. */
-  public void close() {
+    endOtherWork.run();
+
     long startNanos = threads().nanos();
     closingElections.forEach(each -> each.closeWithInstance(startNanos));
     requests.listeners().awaitFinished();

@@ -8,6 +8,7 @@ import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.Retries;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.InstanceState;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.LeaseGrantRequest;
@@ -34,17 +35,13 @@ public final class SharedLease {
 
   private final Requests requests;
   private final ApplicationThreads threads;
+  private final InstanceState state;
   private final @Nullable Bytes prefix;
   private final int ttlSeconds;
   private final ThreadHolds threadHolds = new ThreadHolds();
   private @Nullable CompletableFuture<GrantedLease> granting;
   private volatile @Nullable GrantedLease granted;
   private volatile long newestId;
-
-  /** When closing stops waiting for holders, or null if it has not begun. */
-  private volatile @Nullable Deadline closeDeadline;
-
-  private volatile boolean isStopped;
 
   /**
    * Creates the lease without sending a request.
@@ -55,6 +52,7 @@ public final class SharedLease {
   public SharedLease(Requests requests, @Nullable Bytes prefix, int ttlSeconds) {
     this.requests = requests;
     this.threads = requests.threads();
+    this.state = requests.state();
     this.prefix = prefix;
     this.ttlSeconds = ttlSeconds;
   }
@@ -70,28 +68,18 @@ public final class SharedLease {
    */
   public GrantedLease get() {
     GrantedLease present = granted;
-    requireOpen();
+    state.requireOpen();
     if (present != null && present.isValid()) {
       return present;
     }
     GrantedLease next = requests.result(() -> successor(present)).await();
     // On etcd, the grant can overtake the revocation of a close, and a key would then outlive that.
-    requireOpen();
+    state.requireOpen();
     return next;
   }
 
-  /** Throws if the instance is closing or has stopped. */
-  public void requireOpen() {
-    if (closeDeadline != null || isStopped) {
-      throw new RejectedException(
-          RejectedException.Reason.CLOSED, isStopped ? STOPPED : "Balsa is closing");
-    }
-  }
-
   private synchronized CompletableFuture<GrantedLease> successor(@Nullable GrantedLease lost) {
-    if (isStopped) {
-      throw new RejectedException(RejectedException.Reason.CLOSED, STOPPED);
-    }
+    state.requireOpen();
     if (granting == null || (granting.isDone() && Objects.equals(granted, lost))) {
       CompletableFuture<GrantedLease> next = new CompletableFuture<>();
       granting = next;
@@ -110,7 +98,7 @@ public final class SharedLease {
       return;
     }
     granted = lease;
-    if (isStopped || closeDeadline != null) {
+    if (!state.grantsHolds()) {
       lease.lose(STOPPED);
     }
     result.complete(lease);
@@ -119,7 +107,7 @@ public final class SharedLease {
     } catch (InterruptedException e) {
       lease.lose("the lease renewal thread was interrupted");
     }
-    if (!isStopped && closeDeadline == null) {
+    if (state.grantsHolds()) {
       LOGGER.log(
           System.Logger.Level.WARNING,
           "lost all holds on lease %x: %s".formatted(lease.id(), lease.lossReason()));
@@ -156,7 +144,7 @@ public final class SharedLease {
   private void revokeInBackground(long id) {
     Retries.inBackground(
         requests,
-        () -> !isStopped,
+        () -> !state.isStopped(),
         () -> {
           try {
             revocation(id).await();
@@ -173,17 +161,13 @@ public final class SharedLease {
     }
   }
 
-  public boolean isClosing() {
-    return closeDeadline != null;
-  }
-
   public boolean isStopped() {
-    return isStopped;
+    return state.isStopped();
   }
 
   /** Marks all holds as lost and stops granting leases. Never blocks. */
   public void stop() {
-    isStopped = true;
+    state.stop();
     GrantedLease last = granted;
     if (last != null) {
       last.lose(STOPPED);
@@ -198,10 +182,10 @@ public final class SharedLease {
 
   /** Stops granting holds, and removes the waiters from their queues. Never blocks. */
   void beginClose() {
-    closeDeadline = Deadline.after(threads, Duration.ofSeconds(ttlSeconds));
+    state.advanceTo(InstanceState.Phase.DRAINING);
     GrantedLease last = granted;
     if (last != null) {
-      last.beginClose();
+      last.abandonWaiters();
     }
   }
 
@@ -210,7 +194,7 @@ public final class SharedLease {
    * are released, the lease is revoked. Otherwise it expires, as if the process had crashed.
    */
   void close() {
-    if (isStopped) {
+    if (state.isStopped()) {
       return;
     }
     GrantedLease last = granted;
@@ -227,7 +211,7 @@ public final class SharedLease {
       return lease.isUnused();
     }
     CompletableFuture<Boolean> hidden = hideFromNextStart(lease);
-    lease.awaitOtherHolders(Objects.requireNonNull(closeDeadline));
+    lease.awaitOtherHolders(state.afterCloseBegan(Duration.ofSeconds(ttlSeconds)));
     if (lease.isUnused()) {
       return true;
     }

@@ -25,7 +25,6 @@ import dev.balsa.internal.running.RunningMember;
 import dev.balsa.internal.schema.SchemaAnnouncer;
 import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.internal.threads.ApplicationThreads;
-import dev.balsa.internal.threads.Callback;
 import dev.balsa.internal.threads.LeaderCallbacks;
 import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.internal.threads.RetriedCode;
@@ -281,7 +280,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
         callback.accept(recipes.report(term));
       } catch (RuntimeException thrown) {
         // Closing rejects an acquisition before it stops these callbacks.
-        if (!recipes.lease().isClosing() || !Callback.isInterruptOrRejection(thrown)) {
+        if (!requests.state().isCausedByClose(thrown)) {
           throw thrown;
         }
       }

@@ -41,8 +41,8 @@ final class Takes<T> {
   }
 
   private @Nullable T attempt(@Nullable KeyValue head) throws InterruptedException {
-    if (consumer.context().lease().isStopped()) {
-      consumer.context().lease().requireOpen();
+    if (consumer.context().state().isStopped()) {
+      consumer.context().state().requireOpen();
     }
     T value = head == null ? null : KeyHandle.decodeOrNull(codec, head);
     if (head != null && value != null) {

@@ -9,6 +9,7 @@ import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.Retries;
 import dev.balsa.internal.threads.AsyncCall;
 import dev.balsa.internal.threads.CallbackList;
+import dev.balsa.internal.threads.CloseScope;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.internal.threads.RetriedCode;
@@ -154,7 +155,7 @@ final class KeyRegistration<V> implements Registration<V> {
       key.registrations.remove(this);
       deletion = wasOwner ? key.map.schedule(key) : CompletableFuture.completedFuture(true);
     }
-    if (cause == null || Failures.isClosed(cause)) {
+    if (cause == null || CloseScope.isRejection(cause)) {
       ended.complete(null);
     } else {
       if (hasStarted) {

@@ -78,7 +78,7 @@ public final class RegisteredKeys extends KeyCache {
   private synchronized <V> KeyRegistration<V> add(
       Bytes key, Codec<V> codec, Bytes value, boolean waits) {
     // With the monitor held, a later close or failure finds the new registration.
-    context.lease().requireOpen();
+    context.state().requireOpen();
     throwIfFailed();
     RegisteredKey registered = keys.get(key);
     if (registered == null) {

@@ -12,6 +12,7 @@ import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.CallbackList;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.InstanceState;
 import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.internal.threads.Workers;
@@ -42,6 +43,7 @@ public final class Requests implements StoreRequests {
 
   private final Backend backend;
   private final ApplicationThreads threads;
+  private final InstanceState state;
   private final long timeoutNanos;
   private final ContentionBackoff backoff;
   private final ExpiryLeases expiryLeases;
@@ -58,6 +60,7 @@ public final class Requests implements StoreRequests {
   public Requests(Backend backend) {
     this.backend = backend;
     this.threads = backend.threads();
+    this.state = new InstanceState(threads);
     this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(backend.requestTimeoutMillis());
     this.workers = new Workers(threads);
     this.listeners = new CallbackList<>(threads);
@@ -68,6 +71,10 @@ public final class Requests implements StoreRequests {
 
   public Backend backend() {
     return backend;
+  }
+
+  public InstanceState state() {
+    return state;
   }
 
   /** Returns the {@link Workers} of this instance. */

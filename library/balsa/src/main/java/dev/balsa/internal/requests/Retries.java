@@ -3,6 +3,7 @@ package dev.balsa.internal.requests;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.threads.CloseScope;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.log.AsyncLogger;
@@ -95,7 +96,7 @@ public final class Retries {
               attempt.run();
             }
           } catch (RuntimeException failure) {
-            if (Failures.isClosed(failure)) {
+            if (CloseScope.isRejection(failure)) {
               return; // The lease of a stopped instance expires, which deletes its keys.
             }
             boolean isLasting = isPermanent(failure) || needsOperator(failure);

@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a blocking call on its own thread, and interrupts it when its result is not wanted. */
@@ -26,7 +25,7 @@ public final class AsyncCall<T extends @Nullable Object> {
 
   private final ApplicationThreads threads;
   private final Callable<T> call;
-  private final BooleanSupplier isClosing;
+  private final CloseScope instance;
   private final ApplicationFuture<T> future;
 
   /** The handles that the call has created. It may run forever, so they are held weakly. */
@@ -40,17 +39,17 @@ public final class AsyncCall<T extends @Nullable Object> {
   /** The thread while it is in the call. Guarded by this. */
   private @Nullable Thread runner;
 
-  private AsyncCall(ApplicationThreads threads, Callable<T> call, BooleanSupplier isClosing) {
+  private AsyncCall(ApplicationThreads threads, Callable<T> call, CloseScope instance) {
     this.threads = threads;
     this.call = call;
-    this.isClosing = isClosing;
+    this.instance = instance;
     this.future = threads.future();
   }
 
-  /** Creates a call that has not started, given whether its instance has begun to close. */
+  /** Creates a call that has not started. */
   public static <T extends @Nullable Object> AsyncCall<T> create(
-      ApplicationThreads threads, Callable<T> call, BooleanSupplier isClosing) {
-    AsyncCall<T> created = new AsyncCall<>(threads, call, isClosing);
+      ApplicationThreads threads, Callable<T> call, CloseScope instance) {
+    AsyncCall<T> created = new AsyncCall<>(threads, call, instance);
     ApplicationFuture<T> future = created.future;
     var unused =
         future.unobserved(() -> future.whenComplete((result, failure) -> created.interrupt()));
@@ -126,7 +125,7 @@ public final class AsyncCall<T extends @Nullable Object> {
       result = call.call();
     } catch (Throwable thrown) {
       threads.onThrown(thrown);
-      boolean isCausedByClose = isClosing.getAsBoolean() && Callback.isInterruptOrRejection(thrown);
+      boolean isCausedByClose = instance.isCausedByClose(thrown);
       end();
       fail(thrown, isCausedByClose);
       return;

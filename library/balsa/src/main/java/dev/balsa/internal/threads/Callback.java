@@ -1,7 +1,5 @@
 package dev.balsa.internal.threads;
 
-import dev.balsa.exception.RejectedException;
-import dev.balsa.exception.RequestFailedException;
 import dev.balsa.recipes.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,7 +10,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <L> the type of the listener
  */
-public final class Callback<L> implements Subscription {
+public final class Callback<L> implements Subscription, CloseScope {
   /** How long closing waits for running callbacks. */
   static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
-
-  /** The causes of an exception can form a cycle. */
-  private static final int CAUSES_MAX = 16;
 
   private static final ThreadLocal<Callback<?>> CURRENT = new ThreadLocal<>();
 
@@ -51,21 +45,6 @@ public final class Callback<L> implements Subscription {
   }
 
   /**
-   * Returns whether an exception or one of its causes is of a kind that closing causes in the
-   * application's code. An interrupted request keeps the interrupt status of its thread.
-   */
-  public static boolean isInterruptOrRejection(Throwable thrown) {
-    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
-        .limit(CAUSES_MAX)
-        .anyMatch(each ->
-            each instanceof InterruptedException
-                || (each instanceof RequestFailedException
-                    && Thread.currentThread().isInterrupted())
-                || (each instanceof RejectedException rejected
-                    && rejected.reason() == RejectedException.Reason.CLOSED));
-  }
-
-  /**
    * Passes the listener to the call on this thread, unless this callback has ended. Rethrows what
    * the call throws, unless that only results from the end of this callback.
    */
@@ -84,7 +63,7 @@ public final class Callback<L> implements Subscription {
       call.accept(current);
     } catch (Throwable failure) {
       threads.onThrown(failure);
-      if (!hasEnded() || !isInterruptOrRejection(failure)) {
+      if (!isCausedByClose(failure)) {
         throw failure;
       }
     } finally {
@@ -120,6 +99,11 @@ public final class Callback<L> implements Subscription {
     return listener == null;
   }
 
+  @Override
+  public boolean isClosing() {
+    return hasEnded();
+  }
+
   /** Runs an action that must not block when this callback ends, or now if it has ended. */
   public void whenEnded(Runnable action) {
     var unused = ended.whenComplete((nothing, failure) -> action.run());
@@ -132,9 +116,7 @@ public final class Callback<L> implements Subscription {
    */
   public void end(@Nullable Throwable cause) {
     listener = null;
-    if (cause == null
-        || (cause instanceof RejectedException rejected
-            && rejected.reason() == RejectedException.Reason.CLOSED)) {
+    if (cause == null || CloseScope.isRejection(cause)) {
       ended.complete(null);
     } else {
       ended.completeExceptionally(cause);

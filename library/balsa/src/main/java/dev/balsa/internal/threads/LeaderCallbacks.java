@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Notifies the application when it gains or loses leadership of the cluster or of an election. For
  * an election, the fencing token takes the place of the term. Thread-safe.
  */
-public final class LeaderCallbacks {
+public final class LeaderCallbacks implements CloseScope {
   /*
    * Other threads only update the term and signal the change. A serial task invokes the callbacks
    * in order: onLeader, then onFollower for each term that the application has seen in any way, and
@@ -132,6 +132,11 @@ public final class LeaderCallbacks {
   /** Returns whether the return of a callback will show that the leader's work has stopped. */
   public boolean reportsEndOfWork() {
     return !followerListeners.isEmpty() || onLeaderTerm != 0;
+  }
+
+  @Override
+  public boolean isClosing() {
+    return closed;
   }
 
   public boolean isCallbackThread() {
@@ -386,9 +391,7 @@ public final class LeaderCallbacks {
 
   private void log(long term, Throwable thrown) {
     LOGGER.log(
-        closed && Callback.isInterruptOrRejection(thrown)
-            ? System.Logger.Level.DEBUG
-            : System.Logger.Level.WARNING,
+        isCausedByClose(thrown) ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
         "a leadership callback threw an exception for the term or token " + term,
         thrown);
   }

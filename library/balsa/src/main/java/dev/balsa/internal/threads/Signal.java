@@ -28,4 +28,10 @@ public final class Signal {
     // A signal raised before this line is not lost, because the caller rechecks its condition.
     raised = new CompletableFuture<>();
   }
+
+  /** Like {@link #await}; see {@link Deadline#awaitUninterruptibly}. */
+  public void awaitUninterruptibly(Deadline deadline) {
+    deadline.awaitUninterruptibly(raised);
+    raised = new CompletableFuture<>();
+  }
 }
