@@ -5,10 +5,11 @@ import dev.balsa.recipes.Subscription;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,19 +32,26 @@ public final class LeaderCallbacks implements CloseScope {
   private static final List<Duration> FOLLOWER_PAUSES =
       List.of(Duration.ofMillis(100), Duration.ofMillis(200), Duration.ofMillis(400));
 
-  /** An onLeader callback and the last term passed to it. Confined to the task. */
-  private static final class LeaderListener {
-    private final LongConsumer listener;
-    private long notifiedTerm;
+  /** One period of leadership, until its last callback has returned. Guarded by its owner. */
+  private static final class Term {
+    final long token;
+    final CompletableFuture<Boolean> onFollowerReturned = new CompletableFuture<>();
 
-    LeaderListener(LongConsumer listener) {
-      this.listener = listener;
+    /** Incomplete while onLeader callbacks run. One that is registered late has its own run. */
+    CompletableFuture<Boolean> onLeaderReturned = CompletableFuture.completedFuture(true);
+
+    /** The onLeader callbacks that have been called. Confined to the task. */
+    final Set<Callback<?>> notified = new HashSet<>();
+
+    boolean wasInterrupted;
+
+    Term(long token) {
+      this.token = token;
     }
   }
 
   private final ApplicationThreads threads;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final CallbackList<LeaderListener> leaderListeners;
+  private final CallbackList<LongConsumer> leaderListeners;
   private final CallbackList<LongConsumer> followerListeners;
   private final CompletableFuture<Object> ended = new CompletableFuture<>();
   private final SerialTask dispatcher;
@@ -51,35 +59,23 @@ public final class LeaderCallbacks implements CloseScope {
   /** The thread that is invoking callbacks, or null. */
   private volatile @Nullable Thread thread;
 
-  /** Completes when the latest onLeader callbacks have returned. Guarded by the lock. */
-  private CompletableFuture<Object> onLeaderReturned = CompletableFuture.completedFuture(true);
-
-  /** Completes on the next change. Guarded by the lock. */
+  /** Completes on the next change. Guarded by this. */
   private CompletableFuture<Object> changed = new CompletableFuture<>();
 
-  private volatile CompletableFuture<Object> followerNotified =
-      CompletableFuture.completedFuture(true);
+  /** The term in which the application is the leader, or null. Written with the monitor held. */
+  private volatile @Nullable Term current;
 
-  /** The term in which the application is the leader, or 0. Guarded by the lock. */
-  private volatile long readyTerm;
-
-  /** The terms that the application has seen, until onFollower returns. Guarded by the lock. */
-  private final Deque<Long> seenTerms = new ArrayDeque<>();
-
-  /** Whether the last of those is the current term. Guarded by the lock. */
-  private boolean isTermSeen;
+  /**
+   * The terms that the application has seen, until onFollower returns. Callbacks run only for the
+   * first, and only the last can be current. Guarded by this.
+   */
+  private final Deque<Term> seenTerms = new ArrayDeque<>();
 
   private volatile boolean hasLed;
   private volatile boolean closed;
 
   /** The failure that the subscriptions report, or null. */
   private volatile @Nullable Exception stopCause;
-
-  /** The term whose onLeader callbacks are running, or 0. Guarded by the lock. */
-  private volatile long onLeaderTerm;
-
-  /** The last term whose onLeader was interrupted. Guarded by the lock. */
-  private long interruptedTerm;
 
   /** Creates the callbacks of an application that does not lead yet. */
   public LeaderCallbacks(String threadName, ApplicationThreads threads) {
@@ -94,44 +90,40 @@ public final class LeaderCallbacks implements CloseScope {
    * Sets the term in which the application is the leader, or 0 for none. Never waits for a
    * callback.
    */
-  public void leads(long term) {
-    lock.lock();
-    try {
-      long before = readyTerm;
-      readyTerm = closed ? 0 : term;
-      hasLed |= readyTerm != 0;
-      if (readyTerm != before) {
-        isTermSeen = false;
-        dispatcher.request();
-      }
-      CompletableFuture<Object> awaited = changed;
-      changed = new CompletableFuture<>();
-      awaited.complete(this);
-    } finally {
-      lock.unlock();
+  public synchronized void leads(long term) {
+    long next = closed ? 0 : term;
+    if (next != term()) {
+      current = next == 0 ? null : new Term(next);
+      hasLed = true;
+      dispatcher.request();
     }
+    CompletableFuture<Object> awaited = changed;
+    changed = new CompletableFuture<>();
+    awaited.complete(this);
   }
 
   /** Ends a term, unless it is already over. Never waits for a callback. */
-  public void end(long term) {
-    lock.lock();
-    try {
-      if (readyTerm == term) {
-        leads(0);
-      }
-    } finally {
-      lock.unlock();
+  public synchronized void end(long term) {
+    if (term() == term) {
+      leads(0);
     }
   }
 
-  /** Returns a future that completes when onFollower has returned for all seen terms. */
-  public CompletableFuture<?> followerNotified() {
-    return followerNotified;
+  /** Returns a future that completes when onFollower has returned for the terms seen so far. */
+  public synchronized CompletableFuture<?> followerNotified() {
+    Term last = seenTerms.peekLast();
+    return last == null ? CompletableFuture.completedFuture(true) : last.onFollowerReturned;
   }
 
   /** Returns whether the return of a callback will show that the leader's work has stopped. */
   public boolean reportsEndOfWork() {
-    return !followerListeners.isEmpty() || onLeaderTerm != 0;
+    return !followerListeners.isEmpty() || inOnLeader() != null;
+  }
+
+  /** Returns the term whose onLeader callbacks are running, or null. */
+  private synchronized @Nullable Term inOnLeader() {
+    Term first = seenTerms.peekFirst();
+    return first == null || first.onLeaderReturned.isDone() ? null : first;
   }
 
   @Override
@@ -148,31 +140,23 @@ public final class LeaderCallbacks implements CloseScope {
    * pending.
    */
   public long term() {
-    return readyTerm;
+    Term term = current;
+    return term == null ? 0 : term.token;
   }
 
   /** Like {@link #term}, for a result that the application will see, so that onFollower is due. */
-  public long reportTerm() {
-    lock.lock();
-    try {
-      if (readyTerm != 0 && !isTermSeen) {
-        isTermSeen = true;
-        if (seenTerms.isEmpty()) {
-          followerNotified = new CompletableFuture<>();
-        }
-        seenTerms.add(readyTerm);
-      }
-      return readyTerm;
-    } finally {
-      lock.unlock();
+  public synchronized long reportTerm() {
+    Term term = current;
+    if (term != null && !term.equals(seenTerms.peekLast())) {
+      seenTerms.add(term);
     }
+    return term();
   }
 
   /** Registers a callback for gaining leadership. It is also called if already the leader. */
   public Subscription onLeader(LongConsumer listener) {
-    Objects.requireNonNull(listener, "listener");
-    Subscription subscription = leaderListeners.add(new LeaderListener(listener));
-    if (readyTerm != 0) {
+    Subscription subscription = leaderListeners.add(listener);
+    if (current != null) {
       dispatcher.request();
     }
     return subscription;
@@ -188,8 +172,10 @@ public final class LeaderCallbacks implements CloseScope {
     Deadline deadline = Deadline.after(threads, timeout);
     for (long left = deadline.lengthNanos(); ; left = deadline.remainingNanos()) {
       CompletableFuture<Object> next;
-      lock.lockInterruptibly();
-      try {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      synchronized (this) {
         if (reportTerm() != 0) {
           return true;
         }
@@ -197,8 +183,6 @@ public final class LeaderCallbacks implements CloseScope {
           return false;
         }
         next = changed;
-      } finally {
-        lock.unlock();
       }
       threads.await(next, left);
     }
@@ -210,15 +194,12 @@ public final class LeaderCallbacks implements CloseScope {
    * @param cause the failure that the subscriptions report, or null; only the first call sets it
    */
   public void stop(@Nullable Exception cause) {
-    lock.lock();
-    try {
+    synchronized (this) {
       if (!closed) {
         stopCause = cause;
       }
       closed = true;
       leads(0);
-    } finally {
-      lock.unlock();
     }
     if (hasLed && !ended.isDone()) {
       dispatcher.request();
@@ -252,17 +233,15 @@ public final class LeaderCallbacks implements CloseScope {
 
   /** Ends a term, and interrupts and awaits its onLeader callback, unless that is the caller. */
   public void endAndAwait(long term) {
-    CompletableFuture<Object> returned;
-    lock.lock();
-    try {
+    CompletableFuture<Boolean> returned;
+    synchronized (this) {
       end(term);
-      if (onLeaderTerm != term || isCallbackThread()) {
+      Term running = inOnLeader();
+      if (running == null || running.token != term || isCallbackThread()) {
         return;
       }
       interruptOnLeader();
-      returned = onLeaderReturned;
-    } finally {
-      lock.unlock();
+      returned = running.onLeaderReturned;
     }
     Deadline.after(threads, Callback.CLOSE_WAIT).awaitUninterruptibly(returned);
   }
@@ -273,30 +252,16 @@ public final class LeaderCallbacks implements CloseScope {
    *
    * @return whether there was such a callback
    */
-  public boolean interruptOnLeader() {
-    lock.lock();
-    try {
-      boolean isOver = onLeaderTerm != 0 && onLeaderTerm != readyTerm;
-      if (isOver && interruptedTerm != onLeaderTerm) {
-        interruptedTerm = onLeaderTerm;
-        threads.interrupt(Objects.requireNonNull(thread));
-      }
-      return isOver;
-    } finally {
-      lock.unlock();
+  public synchronized boolean interruptOnLeader() {
+    Term running = inOnLeader();
+    if (running == null || running.equals(current)) {
+      return false;
     }
-  }
-
-  private void setOnLeaderTerm(long term) {
-    lock.lock();
-    try {
-      onLeaderTerm = term;
-      onLeaderReturned.complete(this);
-      onLeaderReturned = new CompletableFuture<>();
-      Thread.interrupted(); // Clears an interrupt that was meant for onLeader.
-    } finally {
-      lock.unlock();
+    if (!running.wasInterrupted) {
+      running.wasInterrupted = true;
+      threads.interrupt(Objects.requireNonNull(thread));
     }
+    return true;
   }
 
   private void run() {
@@ -313,46 +278,48 @@ public final class LeaderCallbacks implements CloseScope {
   }
 
   private void announce() {
-    while (true) {
-      long over;
-      long ready;
-      lock.lock();
-      try {
-        over = seenTerms.size() > (isTermSeen ? 1 : 0) ? seenTerms.getFirst() : 0;
-        ready = over == 0 ? reportTerm() : 0;
-      } finally {
-        lock.unlock();
-      }
-      if (over == 0) {
-        announceStart(ready);
+    for (Term term = nextToAnnounce(); term != null; term = nextToAnnounce()) {
+      if (term.equals(current)) {
+        announceStart(term);
         return;
       }
-      announceEnd(over);
+      announceEnd(term);
     }
   }
 
-  private void announceStart(long ready) {
-    if (ready != 0) {
-      setOnLeaderTerm(ready);
-      for (var callback : leaderListeners.all()) {
-        callback.invoke(listener -> notifyLeader(listener, ready));
+  /** Returns the oldest seen term. The current one becomes seen only when no other is left. */
+  private synchronized @Nullable Term nextToAnnounce() {
+    if (seenTerms.isEmpty()) {
+      reportTerm();
+    }
+    return seenTerms.peekFirst();
+  }
+
+  private void announceStart(Term term) {
+    synchronized (this) {
+      Thread.interrupted(); // Clears an interrupt that onFollower has left.
+      term.onLeaderReturned = new CompletableFuture<>();
+    }
+    term.notified.removeIf(Callback::hasEnded);
+    for (var callback : leaderListeners.all()) {
+      // The term may have ended while the previous listener was running.
+      if (term.equals(current) && term.notified.add(callback)) {
+        callback.invoke(listener -> invoke(listener, term.token));
       }
-      setOnLeaderTerm(0);
+    }
+    synchronized (this) {
+      term.onLeaderReturned.complete(true);
+      Thread.interrupted(); // Clears an interrupt that was meant for onLeader.
     }
   }
 
-  private void announceEnd(long over) {
+  private void announceEnd(Term term) {
     for (var callback : followerListeners.all()) {
-      notifyFollower(callback, over);
+      notifyFollower(callback, term.token);
     }
-    lock.lock();
-    try {
+    synchronized (this) {
       seenTerms.removeFirst();
-      if (seenTerms.isEmpty()) {
-        followerNotified.complete(this);
-      }
-    } finally {
-      lock.unlock();
+      term.onFollowerReturned.complete(true);
     }
   }
 
@@ -369,14 +336,6 @@ public final class LeaderCallbacks implements CloseScope {
         Deadline.after(threads, FOLLOWER_PAUSES.get(attempt))
             .awaitUninterruptibly(callback.finished);
       }
-    }
-  }
-
-  private void notifyLeader(LeaderListener listener, long ready) {
-    // The term may have ended while the previous listener was running.
-    if (listener.notifiedTerm != ready && readyTerm == ready) {
-      listener.notifiedTerm = ready;
-      invoke(listener.listener, ready);
     }
   }
 

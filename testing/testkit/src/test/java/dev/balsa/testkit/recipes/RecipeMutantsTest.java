@@ -87,9 +87,9 @@ class RecipeMutantsTest {
           new Bug(
               "onFollower is skipped if the term ends during onLeader",
               LIBRARY + "internal/threads/LeaderCallbacks",
-              "invoke(listener.listener, ready);",
-              "invoke(listener.listener, ready);"
-                  + " if (readyTerm == 0) { seenTerms.clear(); followerNotified.complete(this); }",
+              "invoke(listener, term.token));",
+              "invoke(listener, term.token));"
+                  + " if (current == null) { seenTerms.clear(); term.onFollowerReturned.complete(true); }",
               "HoldSeedsTest.election",
               "callbacks alternate"),
           new Bug(
