@@ -2,16 +2,13 @@ package dev.balsa.codec;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.balsa.core.Bytes;
+import dev.balsa.internal.values.Immutable;
 import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
-import java.math.BigDecimal;
-import java.math.BigInteger;
-import java.net.URI;
-import java.time.Instant;
 import java.util.Currency;
 import java.util.Date;
 import java.util.HashMap;
@@ -29,27 +26,10 @@ import tools.jackson.databind.type.TypeFactory;
  */
 final class DeclaredTypes {
   /**
-   * The supported JDK classes besides collections and {@code java.time}. Jackson supports more, but
-   * reading some of them loads classes or resolves host names.
+   * The supported JDK classes besides collections and {@link Immutable#isScalar}. Jackson supports
+   * more, but reading some of them loads classes or resolves host names.
    */
-  private static final Set<Class<?>> SCALARS =
-      Set.of(
-          Object.class,
-          String.class,
-          Boolean.class,
-          Character.class,
-          Byte.class,
-          Short.class,
-          Integer.class,
-          Long.class,
-          Float.class,
-          Double.class,
-          BigInteger.class,
-          BigDecimal.class,
-          UUID.class,
-          URI.class,
-          Date.class,
-          Currency.class);
+  private static final Set<Class<?>> SCALARS = Set.of(Object.class, Date.class, Currency.class);
 
   private final TypeFactory types;
   private final Set<JavaType> visited = new HashSet<>();
@@ -158,10 +138,7 @@ final class DeclaredTypes {
   }
 
   private static boolean isScalar(Class<?> type) {
-    return type.isPrimitive()
-        || type.isEnum()
-        || SCALARS.contains(type)
-        || (!type.isArray() && type.getPackageName().equals(Instant.class.getPackageName()));
+    return Immutable.isScalar(type) || SCALARS.contains(type);
   }
 
   private static boolean isPlatformClass(Class<?> type) {

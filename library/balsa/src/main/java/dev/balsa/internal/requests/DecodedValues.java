@@ -2,6 +2,7 @@ package dev.balsa.internal.requests;
 
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
+import dev.balsa.internal.values.Immutable;
 import dev.balsa.kv.requests.KeyValue;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

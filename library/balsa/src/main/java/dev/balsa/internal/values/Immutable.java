@@ -1,4 +1,4 @@
-package dev.balsa.internal.requests;
+package dev.balsa.internal.values;
 
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -47,6 +47,14 @@ public final class Immutable {
         value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass());
   }
 
+  /** Returns whether a type is primitive, an enum, a time, or another of the JDK's plain values. */
+  public static boolean isScalar(Class<?> type) {
+    return type.isPrimitive()
+        || type.isEnum()
+        || SCALARS.contains(type)
+        || (!type.isArray() && type.getPackageName().equals("java.time"));
+  }
+
   private static boolean isImmutable(Type declared, Set<Class<?>> seen) {
     if (declared instanceof ParameterizedType generic && generic.getRawType() == Optional.class) {
       return isImmutable(generic.getActualTypeArguments()[0], seen);
@@ -54,11 +62,7 @@ public final class Immutable {
     if (!(declared instanceof Class<?> type) || type.isArray()) {
       return false;
     }
-    if (type.isPrimitive()
-        || type.isEnum()
-        || SCALARS.contains(type)
-        || type.getPackageName().equals("java.time")
-        || !seen.add(type)) {
+    if (isScalar(type) || !seen.add(type)) {
       return true;
     }
     if (type.isRecord()) {

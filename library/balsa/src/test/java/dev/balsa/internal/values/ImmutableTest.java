@@ -1,4 +1,4 @@
-package dev.balsa.internal.requests;
+package dev.balsa.internal.values;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
