@@ -172,7 +172,8 @@ public final class GrantedLease {
   }
 
   private synchronized boolean hasOtherHolders() {
-    return lossReason == null && !holders.values().stream().allMatch(Thread.currentThread()::equals);
+    return lossReason == null
+        && !holders.values().stream().allMatch(Thread.currentThread()::equals);
   }
 
   /** Renews the lease until it is lost, and runs a task that does not block after each attempt. */

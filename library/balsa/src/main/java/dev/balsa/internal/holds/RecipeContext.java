@@ -58,7 +58,6 @@ public final class RecipeContext {
   private final Requests requests;
   private final SharedLease lease;
   private final String address;
-  private final ThreadHolds threadHolds;
   private final Set<Participant> elections = Collections.synchronizedSet(new LinkedHashSet<>());
   private final CallbackList<Runnable> lossActions;
   private final Map<Record, KeyCache> caches = new LinkedHashMap<>();
@@ -72,7 +71,6 @@ public final class RecipeContext {
   public RecipeContext(Requests requests, SharedLease lease, String address) {
     this.requests = requests;
     this.lease = lease;
-    this.threadHolds = lease.threadHolds();
     this.address = address;
     this.lossActions = new CallbackList<>(requests.threads());
     var unused = requests.backend().stopped().thenRun(this::stop);
@@ -135,7 +133,7 @@ public final class RecipeContext {
   }
 
   public ThreadHolds threadHolds() {
-    return threadHolds;
+    return lease.threadHolds();
   }
 
   /** Returns the elections that are campaigning or have had listeners, oldest first. */

@@ -10,12 +10,10 @@ import dev.balsa.internal.requests.Retries;
 import dev.balsa.internal.threads.AsyncCall;
 import dev.balsa.internal.threads.CallbackList;
 import dev.balsa.internal.threads.CloseScope;
-import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.internal.threads.Termination;
 import dev.balsa.log.AsyncLogger;
-import dev.balsa.log.Uninterruptibly;
 import dev.balsa.recipes.Registration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -177,8 +175,7 @@ final class KeyRegistration<V> implements Registration<V> {
     RetriedCode.check();
     CompletableFuture<Boolean> deletion = end(null);
     lossActions.close();
-    Deadline deadline = context.requestDeadline();
-    Uninterruptibly.await(() -> context.threads().await(deletion, deadline.remainingNanos()));
+    context.requestDeadline().awaitUninterruptibly(deletion);
   }
 
   @Override

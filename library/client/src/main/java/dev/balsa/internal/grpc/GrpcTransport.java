@@ -92,37 +92,25 @@ final class GrpcTransport implements ClientTransport {
               Rpc.RANGE,
               EtcdRequests.range(range),
               timeoutMillis,
-              response -> {
-                checkCluster(response.getHeader());
-                return EtcdResponses.range(response);
-              });
+              response -> EtcdResponses.range(checked(response, response.getHeader())));
       case PutRequest put ->
           send(
               Rpc.PUT,
               EtcdRequests.put(put),
               timeoutMillis,
-              response -> {
-                checkCluster(response.getHeader());
-                return EtcdResponses.put(response);
-              });
+              response -> EtcdResponses.put(checked(response, response.getHeader())));
       case DeleteRangeRequest delete ->
           send(
               Rpc.DELETE_RANGE,
               EtcdRequests.deleteRange(delete),
               timeoutMillis,
-              response -> {
-                checkCluster(response.getHeader());
-                return EtcdResponses.deleteRange(response);
-              });
+              response -> EtcdResponses.deleteRange(checked(response, response.getHeader())));
       case TxnRequest txn ->
           send(
               txn.isReadOnly() ? Rpc.TXN.withResponseBytesMax(Backend.READ_BYTES_MAX) : Rpc.TXN,
               EtcdRequests.txn(txn),
               timeoutMillis,
-              response -> {
-                checkCluster(response.getHeader());
-                return EtcdResponses.txn(response);
-              });
+              response -> EtcdResponses.txn(checked(response, response.getHeader())));
       case LeaseGrantRequest grant -> grantLease(grant, timeoutMillis);
       case LeaseRevokeRequest revoke ->
           send(
@@ -168,10 +156,7 @@ final class GrpcTransport implements ClientTransport {
         Rpc.LEASE_KEEP_ALIVE,
         request,
         timeoutMillis,
-        response -> {
-          checkCluster(response.getHeader());
-          return Math.max(0, response.getTTL());
-        });
+        response -> Math.max(0, checked(response, response.getHeader()).getTTL()));
   }
 
   @Override
@@ -179,7 +164,7 @@ final class GrpcTransport implements ClientTransport {
     String reason = delay;
     var stream =
         new GrpcWatchStream(
-            client, receiver, response -> checkCluster(response.getHeader()), NEW_THREAD);
+            client, receiver, response -> checked(response, response.getHeader()), NEW_THREAD);
     watchStream = stream;
     if (reason != null) {
       stream.end(notSent(reason));
@@ -283,12 +268,14 @@ final class GrpcTransport implements ClientTransport {
   }
 
   private long revision(ResponseHeader header) {
-    checkCluster(header);
-    return header.getRevision();
+    return checked(header.getRevision(), header);
   }
 
-  /** Throws, and ends the watch stream, if a response comes from another cluster than before. */
-  private void checkCluster(ResponseHeader header) {
+  /**
+   * Returns a response, unless it comes from another cluster than before. Then it throws, and ends
+   * the watch stream.
+   */
+  private <R> R checked(R response, ResponseHeader header) {
     TransportException changed = clusterId.check(header);
     if (changed != null) {
       GrpcWatchStream stream = watchStream;
@@ -297,5 +284,6 @@ final class GrpcTransport implements ClientTransport {
       }
       throw changed;
     }
+    return response;
   }
 }
