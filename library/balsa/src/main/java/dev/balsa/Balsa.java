@@ -514,6 +514,11 @@ public interface Balsa extends AutoCloseable {
    * first. Closing never releases anything that is still held; that is lost, and others can acquire
    * it once the lease has expired.
    *
+   * <p>With the default settings, this method returns within 25 seconds, whatever the application
+   * and the cluster do. Raising the request timeout or the lease TTL extends that bound by at most
+   * the larger increase. If a member's disk or state machine is still stuck then, the member logs
+   * an error, and its directory may stay locked.
+   *
    * <p>An interrupt does not shorten the wait, and the interrupt status is preserved. A further
    * call changes nothing. It waits for the first one, unless it comes from a callback, from the
    * code of {@link #async} or from the thread of a hold.

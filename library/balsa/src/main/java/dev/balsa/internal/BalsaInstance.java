@@ -73,9 +73,19 @@ public abstract class BalsaInstance implements Balsa {
   /** How long {@link #waitUntilReady} waits if its timeout leaves no time for a response. */
   private static final Duration READY_CHECK_MAX = Duration.ofSeconds(1);
 
+  /** The waits for elections, listeners and registrations, which follow that for async calls. */
+  private static final long CALLBACKS_MILLIS = 5_000;
+
+  /** For what follows the wait for holders: the revocation, loss actions and the last writes. */
+  private static final long RELEASE_MILLIS = 2_000;
+
   protected final Requests requests;
   protected final RecipeContext recipes;
   private final @Nullable String namespace;
+
+  /** The time that closing gives the application. The backend's own time comes after it. */
+  private final Duration workTime;
+
   private final Reachability reachability;
   private final Queues queues = new Queues();
 
@@ -99,6 +109,8 @@ public abstract class BalsaInstance implements Balsa {
       int leaseSeconds,
       String address) {
     this.namespace = namespace;
+    long callsMillis = backend.requestTimeoutMillis() + CALLBACKS_MILLIS;
+    this.workTime = Duration.ofMillis(Math.max(callsMillis, leaseSeconds * 1000L) + RELEASE_MILLIS);
     this.requests = new Requests(backend);
     this.reachability = new Reachability(requests);
     this.recipes =
@@ -326,8 +338,13 @@ public abstract class BalsaInstance implements Balsa {
       deadline.awaitUninterruptibly(interrupted);
     });
     requests.state().advanceTo(InstanceState.Phase.FLUSHING);
-    requests.track(stopAsyncCalls());
-    requests.awaitAsyncWrites();
+    var last = CompletableFuture.allOf(stopAsyncCalls(), requests.pendingWrites());
+    closeDeadline(Duration.ZERO).earlier(recipes.requestDeadline()).awaitUninterruptibly(last);
+  }
+
+  /** Returns the end of the application's time in {@link #close}, plus a reserve after it. */
+  protected final Deadline closeDeadline(Duration reserve) {
+    return requests.state().afterCloseBegan(workTime.plus(reserve));
   }
 
   /** Ends the callbacks that only this kind of instance has, and waits a bounded time for them. */

@@ -16,6 +16,7 @@ import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.SimMachine;
 import dev.balsa.simulator.machine.World;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** One process of a simulated member. */
@@ -165,6 +166,12 @@ final class SimulatedMember implements RunningMember, SimulatedProcess {
   @Override
   public void entriesLost(EntriesLostException lost) {
     fenced.completeExceptionally(lost);
+  }
+
+  /** Closing takes no time, and ends the threads of this process. */
+  @Override
+  public Executor closer() {
+    return Runnable::run;
   }
 
   @Override

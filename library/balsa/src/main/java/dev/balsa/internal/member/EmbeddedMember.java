@@ -25,17 +25,20 @@ import dev.balsa.internal.running.RunningMember;
 import dev.balsa.internal.schema.SchemaAnnouncer;
 import dev.balsa.internal.settings.MemberSettings;
 import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.LeaderCallbacks;
 import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.internal.threads.Termination;
 import dev.balsa.kv.Store;
+import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.backup.LogBackup;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.tcp.TcpTransport;
 import dev.balsa.node.EntriesLostException;
+import dev.balsa.node.NodeLimits;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.driver.Availability;
@@ -497,8 +500,24 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   @Override
   protected void closeBackend() {
     backend.close();
-    member.close();
-    observers.stop();
+    CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    Runnable close =
+        () -> {
+          member.close();
+          observers.stop();
+          closed.complete(true);
+        };
+    member.closer().execute(close);
+    // The node transfers leadership, takes its last snapshot, and then waits for its threads.
+    NodeLimits.Timeouts node = memberSettings().node().timeouts();
+    long reserveMillis = node.transferTimeoutMillis() + 2L * node.closeTimeoutMillis();
+    Deadline deadline = closeDeadline(Duration.ofMillis(reserveMillis));
+    deadline.awaitUninterruptibly(closed);
+    if (!closed.isDone() && deadline.hasExpired()) {
+      String text = "member " + self().id() + " is stuck; its files close in the background";
+      AsyncLogger.of(EmbeddedMember.class).log(System.Logger.Level.ERROR, text);
+      AsyncLogger.flushBeforeExit();
+    }
     // The thread that reports a stop may not have run yet.
     if (member.node().terminated().state() == Future.State.SUCCESS && !member.fenced().isDone()) {
       terminated.complete(null);

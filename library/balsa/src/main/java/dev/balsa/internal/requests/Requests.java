@@ -11,7 +11,6 @@ import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.CallbackList;
-import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.InstanceState;
 import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.internal.threads.RetriedCode;
@@ -161,18 +160,15 @@ public final class Requests implements StoreRequests {
         threads, 2L * backend.requestTimeoutMillis() + 1000, kind, () -> "", lastFailures);
   }
 
-  /** Makes {@link #awaitAsyncWrites} wait for a future. */
   @SuppressWarnings("CollectionUndefinedEquality") // The set compares futures by identity.
-  public void track(CompletableFuture<?> write) {
+  private void track(CompletableFuture<?> write) {
     asyncWrites.add(write);
     var unused = write.whenComplete((response, failure) -> asyncWrites.remove(write));
   }
 
-  /** Waits for the pending asynchronous writes, up to the request timeout. */
-  public void awaitAsyncWrites() {
-    new Deadline(threads, threads.nanos(), timeoutNanos)
-        .awaitUninterruptibly(
-            CompletableFuture.allOf(asyncWrites.toArray(CompletableFuture<?>[]::new)));
+  /** Returns a future that completes with the last of the asynchronous writes now pending. */
+  public CompletableFuture<?> pendingWrites() {
+    return CompletableFuture.allOf(asyncWrites.toArray(CompletableFuture<?>[]::new));
   }
 
   /** Creates a write that may be applied twice; see {@link Backend#writeIdempotent}. */

@@ -10,6 +10,7 @@ import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.sessions.Sessions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** The components of a running member that {@link dev.balsa.Balsa} uses. */
@@ -53,6 +54,11 @@ public interface RunningMember extends AutoCloseable {
 
   /** Fences the data directory: the member has lost entries that it had acknowledged. */
   void entriesLost(EntriesLostException lost);
+
+  /** Returns where to run {@link #close}, for which a disk or a state machine may never return. */
+  default Executor closer() {
+    return task -> threads().start("balsa-close", task);
+  }
 
   @Override
   void close();

@@ -25,6 +25,11 @@ public record Deadline(ApplicationThreads threads, long startNanos, long lengthN
     return lengthNanos - (threads.nanos() - startNanos);
   }
 
+  /** Returns this deadline or the other one, whichever expires first. */
+  public Deadline earlier(Deadline other) {
+    return remainingNanos() <= other.remainingNanos() ? this : other;
+  }
+
   public boolean hasExpired() {
     return remainingNanos() <= 0;
   }
