@@ -82,7 +82,7 @@ var slowdowns = []slowdown{
 	}},
 }
 
-// TestSickness prints one row of the tables in docs/server/production.md for each sickness and role, and for each slowdown.
+// TestSickness prints one row of the tables in docs/server/sick-members.md for each sickness and role, and for each slowdown.
 func TestSickness(t *testing.T) {
 	network := 10
 	row := func(name string, env []string, test func(*testing.T, cluster)) {

@@ -6,7 +6,7 @@ import dev.balsa.kv.StoreLimits;
 
 /**
  * Divides the heap of a server, so that it suffices when every consumer is at its limit at the same
- * time. docs/server/limits.md has the table.
+ * time. docs/server/sizing.md has the table.
  *
  * @param heapBytes the maximum heap size
  * @param requestBytes the maximum size of a request

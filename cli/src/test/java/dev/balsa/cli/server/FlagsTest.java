@@ -227,7 +227,7 @@ class FlagsTest {
         .hasMessageContainingAll(name, "a heap of 1,024 MiB", "-Xmx");
   }
 
-  /** The table in docs/server/limits.md. */
+  /** The table in docs/server/sizing.md. */
   @ParameterizedTest
   @CsvSource({"128, 344", "256, 512", "1024, 1520", "4096, 5552"})
   void processFitsMemory(long heapMib, long neededMib) {

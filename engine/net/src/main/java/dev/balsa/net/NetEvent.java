@@ -85,7 +85,7 @@ public sealed interface NetEvent {
    * A member connected with a data directory other than the known one. It is rejected until a
    * configuration includes it, or admitted as a provisional peer if it has a configuration that
    * includes both members. Reported on every attempt, and at the same rate while it is provisional;
-   * see docs/server/repair.md.
+   * see docs/server/rejoin.md.
    */
   record JoinRequested(Identity successor) implements NetEvent {}
 

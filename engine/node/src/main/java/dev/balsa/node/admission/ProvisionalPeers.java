@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Peers that may connect although they are not in this member's configuration or settings, because
  * a newer configuration may include them. They are either replacements of known members or members
- * with new numbers. See docs/server/repair.md.
+ * with new numbers. See docs/server/rejoin.md.
  */
 final class ProvisionalPeers {
   /*

@@ -218,7 +218,7 @@ public record MemberConfig(
     return part(part.withJoins(true).withAddedId(id));
   }
 
-  /** Returns a copy for a member that replaces a lost directory; see docs/server/repair.md. */
+  /** Returns a copy for a member that replaces a lost directory; see docs/server/rejoin.md. */
   public MemberConfig rejoining() {
     return part(part.withRejoins(true));
   }

@@ -5,7 +5,7 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.simulator.coverage.SimPaths;
 import dev.balsa.simulator.disk.CorruptionKind;
 
-/** Corrupts or loses the data directory of a machine, and recovers it (docs/server/repair.md). */
+/** Corrupts or loses the data directory of a machine, and recovers it (docs/server/rejoin.md). */
 public final class DataLoss {
   /*
    * A process with a wiped or outdated directory may have lost votes and entries. Its peers have a

@@ -417,7 +417,7 @@ class GuideSeedsTest {
         });
   }
 
-  // spring-boot.md
+  // recipes/fencing.md
   class FencedLedger {
     private final List<String> lines = new ArrayList<>();
     private long greatestToken;
@@ -435,7 +435,7 @@ class GuideSeedsTest {
 
   private record Report(Guide guide, Balsa balsa, FencedLedger ledger, List<Long> counts) {
     void write() throws InterruptedException {
-      // recipes/README.md
+      // recipes/fencing.md
       try (Hold hold = balsa.lock("report").acquire()) {
         export(hold.token()); // the receiver must reject tokens below the greatest that it has seen
         balsa.runInTransaction(tx -> {
