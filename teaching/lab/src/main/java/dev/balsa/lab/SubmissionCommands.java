@@ -373,7 +373,7 @@ final class SubmissionCommands {
             + "Blackboard or Brightspace, and grades each student's newest upload. Nothing in an upload is"
             + " executed without --run-code.",
         "Also writes a report for each student, a page for the class and, with --class, a"
-            + " gradebook. Files that count for nobody are listed on standard error.",
+            + " gradebook. Files that match no student are listed on standard error.",
         "Exit codes: 0 the class was graded, even if students failed; 1 no submission was found, or "
             + "the challenges cannot be replayed; 2 invalid usage."
       },
@@ -456,7 +456,7 @@ final class SubmissionCommands {
         (format.csv ? table.csv() : table.text()).forEach(out()::println);
       }
       if (!grades.unmatched().isEmpty()) {
-        err().println("These files count for nobody:");
+        err().println("These files match no student:");
         grades.unmatched().forEach(file -> err().println("  " + file));
       }
       if (rows.stream().allMatch(row -> row.result().student().equals(Student.NONE))) {

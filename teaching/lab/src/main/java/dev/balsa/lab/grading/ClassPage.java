@@ -71,7 +71,7 @@ final class ClassPage {
             number -> out.append(" · <a href=\"#q%s\">%s</a>".formatted(number, title(number))));
     out.append("</p></header>\n");
     if (!unmatched.isEmpty()) {
-      out.append("<section><h2>Files that count for nobody</h2><pre>")
+      out.append("<section><h2>Files that match no student</h2><pre>")
           .append(text(String.join("\n", unmatched)))
           .append("</pre></section>\n");
     }

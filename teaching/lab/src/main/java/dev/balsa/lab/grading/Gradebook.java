@@ -102,7 +102,7 @@ final class Gradebook {
     return List.copyOf(byRow.values());
   }
 
-  /** Returns the uploads that count for nobody in the list. */
+  /** Returns the uploads that match no student in the list. */
   List<Graded> unmatched() {
     return unmatched.values().stream()
         .map(claim -> claim.graded().withNote("not matched with the class list"))

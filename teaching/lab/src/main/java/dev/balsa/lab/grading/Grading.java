@@ -52,7 +52,7 @@ public record Grading(
    *
    * @param rows one per student, by section and number; empty if there are no uploads, or if the
    *     challenges cannot be replayed
-   * @param unmatched the files that count for nobody, safe to print on a terminal
+   * @param unmatched the files that match no student, safe to print on a terminal
    */
   public record Grades(List<Row> rows, List<String> unmatched) {}
 

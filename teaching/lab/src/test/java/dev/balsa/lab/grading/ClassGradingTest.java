@@ -54,7 +54,7 @@ class ClassGradingTest {
         .containsOnlyOnce("nothing was handed in")
         .filteredOn(UploadCheck.NOT_A_ZIP::equals)
         .hasSize(2);
-    assertThat(err.toString()).contains("These files count for nobody:", "  index.html");
+    assertThat(err.toString()).contains("These files match no student:", "  index.html");
     for (String path : drawn.download.keySet()) {
       assertThat(out + "\n" + err).contains(path.replaceFirst("/my-lab/.*", "/my-lab"));
     }
