@@ -7,6 +7,7 @@ import dev.balsa.cli.hostile.AttackResult.Service;
 import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,11 +27,11 @@ class AttackTest {
 
   @Test
   void everyAttackHasOneNameAndIsDocumented() throws IOException {
-    List<String> names = Attack.parse("all").stream().map(each -> "`" + each + "`").toList();
+    List<String> names = Attack.parse("all").stream().map(each -> "{@code " + each + "}").toList();
 
     assertThat(names).doesNotHaveDuplicates();
-    assertThat(Files.readString(Sources.root().resolve("docs/internals/faults.md")))
-        .contains(names);
+    Path page = Sources.root().resolve("cli/src/test/java/dev/balsa/cli/hostile/package-info.java");
+    assertThat(Files.readString(page).replaceAll("\\s*\n \\*\\s*", " ")).contains(names);
   }
 
   @Test

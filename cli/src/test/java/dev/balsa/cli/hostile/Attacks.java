@@ -46,7 +46,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The attacks. docs/internals/faults.md describes them. */
+/** The attacks. The documentation of this package describes them. */
 final class Attacks {
   /** The most scans of the same keys that a member accepts in one transaction. */
   private static final int SCANS = 9;

@@ -29,6 +29,9 @@ import java.util.SplittableRandom;
  * The data of a cluster that has been in use for a long time. Its members are restored from {@link
  * #snapshot}, keep their stores in tables with a cache that holds a small part of them, and then
  * receive a {@linkplain #writeHistory history}. etcd can be given the same data.
+ *
+ * <p>The snapshot has 4,000 keys, the cache 16 KiB, and the history 20,000 changes. The comparison
+ * with etcd also reads at all retained revisions.
  */
 public final class AgedCluster {
   /** The number of keys, about 1 MB in total. */

@@ -63,6 +63,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Tests that an open, idle connection holds as much after many messages as after one: memory,
  * pinned files, file descriptors and client sessions.
+ *
+ * <p>The test covers each kind of stream, over gRPC, HTTP/1.1 and WebSocket, with and without TLS.
+ *
+ * <ul>
+ *   <li>Bounds: 40 small or 3 large messages. The budget does not see the first 6 KiB of a
+ *       connection's calls, input or output.
+ *   <li>Leaves out: connections with many open calls, whose charge is rounded up by a factor of at
+ *       most two.
+ * </ul>
  */
 @SystemTest
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -40,7 +40,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Injects faults into lab nodes, whose files and timeouts {@code check-faults} does not cover. */
+/**
+ * Injects faults into lab nodes, whose files and timeouts {@code check-faults} does not cover.
+ *
+ * <p>The nodes take frequent snapshots, and the faults are short: kills, membership changes, wrong
+ * member lists and stale directories. Besides the writes and the history, the test checks that the
+ * nodes' files always parse, and agree at the end.
+ */
 @SystemTest
 @CampaignOnly
 class LabFaultsTest {

@@ -26,7 +26,7 @@ final class DocTest {
       Pattern.compile("\\]\\((?![a-z][a-z0-9+.-]*:)([^()\\s#]+)[^()\\n]*\\)");
   private static final Pattern IMAGE = Pattern.compile("<img src=\"(\\.\\./[^\"]+)\"");
   private static final Pattern CODE = Pattern.compile("(?ms)^\\s*```.*?^\\s*```\\s*?$|`[^`\\n]+`");
-  private static final Pattern TEST = Pattern.compile("`(?:\\w+ )?([A-Z]\\w*Test)\\b");
+  private static final Pattern TEST = Pattern.compile("(?:`|\\{@code[\\s*]+)(?:\\w+ )?([A-Z]\\w*Test)\\b");
   private static final Path DESIGN = ROOT.resolve("docs/design");
   private static final int CHAPTER_WORDS_MAX = 3_000;
   private static final Pattern CHAPTER_REFERENCE = Pattern.compile("docs/design/[\\w.#-]*\\w");
@@ -111,7 +111,9 @@ final class DocTest {
         files(directories, ".java").stream()
             .map(file -> file.getFileName().toString().replace(".java", ""))
             .collect(Collectors.toSet());
-    for (Path page : pages()) {
+    List<Path> texts = pages();
+    texts.addAll(files(directories, "package-info.java"));
+    for (Path page : texts) {
       assertThat(TEST.matcher(Files.readString(page)).results().map(name -> name.group(1)))
           .filteredOn(name -> !tests.contains(name))
           .as("unknown tests in %s", page)

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The members are stopped when the cluster is closed or the JVM shuts down, as after Ctrl-C.
  * Their data and logs are kept.
+ *
+ * <p>A server is partitioned through a proxy. A lab node drops its own links instead, because its
+ * address appears in its file names.
  */
 public final class LocalCluster implements AutoCloseable {
   /** Only a broken cluster reaches this timeout, even on an overloaded machine. */

@@ -37,6 +37,12 @@ import org.junit.jupiter.api.TestFactory;
  * heartbeat, a timeout or a later request. In a seed, those would hide a lost wake-up or a message
  * that was never sent. Here a round trip takes at most 4 ms and these timers at least 10 s, and
  * each load is the first and only one after its disturbances.
+ *
+ * <p>Reads and writes are sent to each member during and after each way of catching up, and after a
+ * mailbox was full. An agent runs only if it was woken or its deadline has come. The test also
+ * plays each pair of these disturbances, with a drawn load. The second begins during the recovery
+ * from the first, unless it would drop a message that only a timer sends again. Each case runs one
+ * seed, or 50 in the campaign.
  */
 @FaultsTest
 @CampaignPart("engine")

@@ -27,6 +27,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Effects are separated by spaces. {@code a.b=1} requires that value of all fields whose path
  * ends in {@code a.b}, and {@code a.b} allows any change at or below such a path.
  *
+ * <p>The tests cover both builders, {@code MemberConfig}, the starter's properties and the server's
+ * flags, and fail if one of them has an option that is not declared. The same sequences run on
+ * members that are new, restarted, joining, rejoining or restored.
+ *
+ * <ul>
+ *   <li>Bounds: one value of each option, alone, with all others in both orders, and with half of
+ *       them.
+ *   <li>Leaves out: what a component does with the other settings. For the server, the test ends at
+ *       {@code ServerConfig}, and a joining member's identity is given.
+ * </ul>
+ *
  * @param <T> sets an option
  */
 public final class OptionModel<T> {

@@ -5,7 +5,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the frames of a stack that belong to the application or to its frameworks. */
+/**
+ * Finds the frames of a stack that belong to the application or to its frameworks.
+ *
+ * <p>It skips, by package name, the JDK, the library's internals and the test kit. Moving a class
+ * can thus change what a seed does.
+ */
 final class ApplicationCode {
   private static final Pattern NOT_APPLICATION =
       Pattern.compile("java\\.|jdk\\.|dev\\.balsa\\.(internal\\.|testkit\\.[^.]+$)");

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * Fails a test whose running thread sleeps or blocks outside the simulation, where no other thread
  * runs and no time passes. It judges by the thread's state and stack, so a thread that is merely
  * slow is never reported.
+ *
+ * <p>Locks and monitors get about ten seconds, because another test may hold them. Class loading,
+ * printing and logging are exempt, by class name.
  */
 final class BlockedThreads {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Extracts the calls made by each method of a class file, including calls through method references
  * and lambdas (Java Virtual Machine Specification, chapters 4 and 6).
+ *
+ * <p>It parses the file itself, because Java 21 has no API for that.
  */
 final class ClassCalls {
   /*

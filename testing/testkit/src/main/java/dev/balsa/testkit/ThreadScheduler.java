@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the threads of the application under test one at a time. Simulated time advances while all
  * of them are blocked in Balsa calls. Thread-safe.
+ *
+ * <p>A thread that the test starts itself takes over after ten consecutive polls of {@code
+ * Thread.getState} have found the current thread waiting outside Balsa.
  */
 final class ThreadScheduler {
   /*

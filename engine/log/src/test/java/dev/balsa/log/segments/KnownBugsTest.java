@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Regression tests for known bugs in other systems and in Balsa's predecessor. A prefix such as
- * {@code b13} is the bug's number in docs/internals/stories.md.
+ * {@code b13} is the bug's number in the package {@code dev.balsa.simulator.stories}.
  */
 class KnownBugsTest {
   private static final LogSettings SETTINGS = Workload.SETTINGS;

@@ -21,6 +21,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * The output of every recovery is a valid input, and a valid source of repairs, for every other.
  * See {@link RecoverySequence}.
+ *
+ * <p>The test draws sequences of writes, compactions, backups, restores, imports, salvages, table
+ * repairs, rejoins and forced new clusters. It runs them on real members in one JVM, whose injected
+ * clocks are wrong by seconds to decades, and whose volumes and memory settings differ. After each
+ * step, it compares every member's keys, leases and history with a model, and resumes a watcher. It
+ * imitates what etcdutl does to a snapshot. {@code -Dbalsa.effort=long} runs 200 seeds, and {@code
+ * -Dbalsa.seed} repeats the steps of one, but not their timing.
  */
 @SystemTest
 @Execution(CONCURRENT)

@@ -60,6 +60,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests that a connection is as good as new, however its requests have ended. In each episode,
  * drawn requests meet an obstacle. The budget's clock stands still, so it reclaims nothing.
+ *
+ * <p>The test draws valid and damaged requests over gRPC, HTTP/2 and HTTP/1.1. They meet a full
+ * budget, a stalled cluster, closed windows or too many calls, and complete, fail, time out or are
+ * canceled at any byte. After each episode, every counter, flag, queue, timer and window at the
+ * server's end must equal that of a new connection. At the end, the connection must serve a large
+ * request.
+ *
+ * <ul>
+ *   <li>Bounds: 240 episodes of up to 24 requests for each version of HTTP, or 6,000 with {@code
+ *       -Dbalsa.effort=long}. A seed repeats the requests, but not their timing.
+ *   <li>Leaves out: TLS, WebSocket, rate limits, and endings that close the connection.
+ * </ul>
  */
 @Execution(CONCURRENT)
 @CampaignPart("models")

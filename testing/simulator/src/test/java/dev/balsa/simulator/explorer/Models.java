@@ -24,6 +24,43 @@ import java.util.List;
 /**
  * The models. Each unit of cost multiplies the states by 10 or more, so many small models with
  * prepared start states reach further than one large model.
+ *
+ * <p>These are the servers and the start of each model, and the states that its search visits. The
+ * test prints these numbers, which change with the core. Only states in which nothing is in flight
+ * are counted.
+ *
+ * <ul>
+ *   <li>{@code election}: 3; no leader yet; 5,951 states
+ *   <li>{@code two-candidates}: 3; two candidates in one term; 8,493 states
+ *   <li>{@code five-voters}: 5; a candidate whose requests are held; 1,262 states
+ *   <li>{@code replication}: 3; one leader; 13,391 states
+ *   <li>{@code figure-8}: 3; two conflicting tails; 21,596 states
+ *   <li>{@code slow-disks}: 3; two leaders; 4,260 states
+ *   <li>{@code leader-disk}: 3; a leader has applied two entries that its stalled disk lacks; 7,390
+ *       states
+ *   <li>{@code old-term}: 3 and a learner that missed a term; 12,677 states
+ *   <li>{@code unwritten-term}: the same, with its new term not yet on disk; 10,610 states
+ *   <li>{@code batches}: 3; two leaders; 6,450 states
+ *   <li>{@code reads}: 3; one leader; 7,096 states
+ *   <li>{@code snapshots}: 3; a follower needs a snapshot; 14,282 states
+ *   <li>{@code membership}: 4; three possible changes; 24,780 states
+ *   <li>{@code joint}: 5; a joint configuration; 1,967 states
+ *   <li>{@code shrink}: 3; one change may remove two voters; 1,754 states
+ *   <li>{@code transfer}: 3; the leader has a low priority; 10,129 states
+ *   <li>{@code disconnects}: 3; one leader; 12,205 states
+ *   <li>{@code sole-voter}: 2; either may leave; 5,486 states
+ *   <li>{@code full-disks}: 3; one leader; 6,288 states
+ *   <li>{@code first-read}: 3; only the leader knows of a commit; 2,170 states
+ *   <li>{@code forwarded-reads}: 3 and a learner; only the leader knows of a commit; 11,996 states
+ *   <li>{@code forwarded-writes}: 3; one leader; 14,818 states
+ *   <li>{@code unknown-commit}: 3; only a follower knows of a commit; 4,790 states
+ *   <li>{@code forwarded-figure-8}: 3; two conflicting tails; 4,634 states
+ *   <li>{@code forwarded-changes}: 3 and a learner that may be promoted; 2,299 states
+ *   <li>{@code reads-in-changes}: 4; only the leader has a joint configuration; 1,096 states
+ *   <li>{@code late-responses}: 5; a response from the leader's earlier term is held; 77 states
+ *   <li>{@code late-requests}: 3; a forwarded read and a copy of a forwarded write are held; 8,775
+ *       states
+ * </ul>
  */
 final class Models {
   /** Servers 1 and 3 are candidates in the same term, and their requests to server 2 are held. */

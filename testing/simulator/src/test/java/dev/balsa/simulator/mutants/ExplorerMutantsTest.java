@@ -22,6 +22,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 /**
  * Checks that the explorer detects planted bugs. {@code -Dbalsa.mutants=M01,R3} limits {@link
  * #findsPlantedBugs} to some of them.
+ *
+ * <p>G3 and Y7 make a follower act on a term that is not on its disk.
  */
 @CampaignPart("mutants")
 class ExplorerMutantsTest {

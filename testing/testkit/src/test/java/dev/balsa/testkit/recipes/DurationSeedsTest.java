@@ -32,6 +32,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Checks that a duration means the same on both sides of the library's own timeouts. Nothing may
  * fail here, whereas a run with faults must accept a call that fails or is late.
+ *
+ * <p>In the recipes' simulations, a fault lasts somewhat less or more than the timeout of an
+ * election, a request, a lease or a session, and sometimes interrupts the recovery from the
+ * previous one. Each timeout, delay, time to live and bound on staleness that they pass to a recipe
+ * is drawn around the first three. This test draws the same durations without faults, and checks
+ * when each call ends, and that it outlasts an outage that is shorter than its timeout.
  */
 @FaultsTest
 @QuickTest

@@ -44,7 +44,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks the invariants of the recipes that rely on the member's lease. */
+/**
+ * Checks the invariants of the recipes that rely on the member's lease.
+ *
+ * <p>Here and in {@code DataSeedsTest}, {@code StateSeedsTest} and {@code WaitSeedsTest}, nine
+ * threads on three members and two clients use a recipe while clocks drift, messages are lost,
+ * disks fill up, the history is compacted, and processes are closed, killed, paused and cut off.
+ * {@code ConventionsTest} fails if no model calls one of a recipe's methods.
+ */
 @FaultsTest
 @CampaignPart("recipes")
 class HoldSeedsTest {

@@ -72,6 +72,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * some order, the steps must give the same results on the model, the same changes to every
  * listener, and the same contents and times to live afterward. The model has no transactions: it
  * makes their calls one after another. Between rounds, listeners come and go and the data ages.
+ *
+ * <p>The steps use every overload. A transaction that a change overtakes must equal one that starts
+ * after it.
  */
 @FaultsTest
 @QuickTest
