@@ -23,7 +23,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the library and the test kit where Windows differs: in locks, files and sockets. */
+/**
+ * Runs the library and the test kit where Windows differs: in locks, files and sockets.
+ *
+ * <p>It runs a failover, a restart after a snapshot, a second start on a locked directory and a
+ * seeded test. Under Wine 8 with OpenJDK 21 for Windows, {@code NetworkInterface} is replaced,
+ * because that class crashes Wine. The job {@code windows} of the CI workflow runs the same test on
+ * real Windows.
+ */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class LibraryTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);

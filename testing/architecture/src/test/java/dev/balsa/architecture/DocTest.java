@@ -160,7 +160,7 @@ final class DocTest {
   private static List<Path> pages() throws IOException {
     List<Path> pages = files(List.of("docs", "examples", "launcher", "packaging"), ".md");
     assertThat(pages).hasSizeGreaterThan(20);
-    Stream.of("README", "ARCHITECTURE", "CHANGELOG", "CONTRIBUTING", "SECURITY", "testing/README")
+    Stream.of("README", "ARCHITECTURE", "CHANGELOG", "CONTRIBUTING", "SECURITY", "testing/README", "teaching/page/README")
         .forEach(name -> pages.add(ROOT.resolve(name + ".md")));
     return pages;
   }

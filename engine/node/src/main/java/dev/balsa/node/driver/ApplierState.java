@@ -4,6 +4,19 @@ package dev.balsa.node.driver;
  * What the applier may do. It is in the first of these states whose description holds. The state is
  * derived whenever it is needed, and never stored. For the exits of each state, see
  * docs/design/store.md#states-of-the-applier.
+ *
+ * <p>Suppose that a spill cannot read a table. The snapshot fails, the store and the log stay as
+ * they were, and {@code Repair} starts on that table. The applier returns from {@code SPILLING} to
+ * {@code READY}, keeps applying commands that do not need the table, and starts another snapshot
+ * after a second. If spills keep failing, changes accumulate until it pauses. A pause after such a
+ * failure counts as a failed read of the applier itself. It then backs off between attempts,
+ * rejects an operator's requests for a snapshot, and has priority zero until a remedy works.
+ *
+ * <p>If a table cannot be read while a snapshot is restored, at startup or later, the applier
+ * alternates between {@code BACKING_OFF} and {@code RESTORING}. No job runs, so no table can be
+ * rebuilt: either a later read succeeds, or the repair fetches another snapshot. In both cases, a
+ * spill and a restore, the only member of a cluster stops once its applier has been blocked by
+ * wrong contents for a second.
  */
 enum ApplierState {
   /** A repair is fetching a snapshot, which must include every entry that has been applied. */

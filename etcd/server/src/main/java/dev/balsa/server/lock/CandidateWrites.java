@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * <p>If a write has an unknown outcome, the state does not reveal whether the key came from that
  * write or from a retry that now holds the lock. Each write therefore carries a tag, as conditions
  * that always hold, by which this member recognizes it if it is ever applied.
+ *
+ * <p>There are two such conditions: the key's version exceeds a negative number. The numbers
+ * identify the process and the write.
  */
 final class CandidateWrites implements AutoCloseable {
   private static final int DELETIONS_IN_FLIGHT_MAX = 64;

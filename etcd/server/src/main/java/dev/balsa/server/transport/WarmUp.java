@@ -14,6 +14,15 @@ import java.net.Socket;
  * for code to be compiled. The listeners may require a certificate, so the port connects to this
  * client instead: no other process can get that connection. The frames are written by hand, because
  * loading a gRPC client would double the cost.
+ *
+ * <p>The server sends up to 300 serializable reads, and stops after 30 calls of clients or writes
+ * through any member. These reads need the system property {@code balsa.warmUp}, which {@code
+ * launcher/server.options} sets. This client listens on a loopback port, and the connection is in
+ * plaintext.
+ *
+ * <p>The calls use a second table of methods, {@code EtcdServices.ownMethods}, which keeps them out
+ * of the call metrics and the audit log. If authentication is enabled, that table rejects them
+ * without the usual linearizable read, which would involve other members.
  */
 public final class WarmUp {
   private static final int TIMEOUT_MILLIS = 10_000;
