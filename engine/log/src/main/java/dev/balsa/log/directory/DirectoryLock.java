@@ -18,7 +18,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Locks a data directory against other processes and records the lock holder. */
+/**
+ * Locks a data directory against other processes and records the lock holder.
+ *
+ * <p>The operating system releases a file lock when the process closes any handle to that file, so
+ * a second attempt in the same JVM must fail before opening it. The file is therefore first claimed
+ * in a system property, {@code dev.balsa.lock.*}, which copies of Balsa in other class loaders also
+ * see.
+ */
 final class DirectoryLock implements AutoCloseable {
   /*
    * The operating system releases the lock when the process exits, but also when the process closes

@@ -27,6 +27,11 @@ import java.util.concurrent.ConcurrentHashMap;
  * A {@link Disk} backed by a file system directory. Thread-safe.
  *
  * <p>A thread must not be interrupted during file I/O, because that closes the underlying channel.
+ *
+ * <p>Java does not expose {@code errno}, so a failed write counts as a full disk if the English
+ * text of the error says so, or if at most 1 MiB is free. Only the text reveals a quota or a limit
+ * on file sizes, so the launcher sets {@code LANGUAGE=en} for a member. Running out of file
+ * descriptors counts as a full disk, once the {@code DescriptorReserve} of eight is used up.
  */
 public final class FileDisk implements Disk {
   /** A file system can reject a write while it still reports a few free blocks. */

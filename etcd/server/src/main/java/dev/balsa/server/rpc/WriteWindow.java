@@ -16,6 +16,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A write is admitted whenever the window is not full, so the cost in flight can exceed the
  * capacity by one write. The capacity can {@linkplain #adapt follow the speed of the cluster}.
  * While no write waits, admission takes no lock. Thread-safe.
+ *
+ * <p>Each completed write sets the window to the cost that the cluster completes in half an
+ * election timeout plus three syncs, but to at least 512 KiB. A large sync raises that allowance
+ * only to the time that it needed for 64 KiB; otherwise, on a narrow disk, the window would feed on
+ * the syncs that it lengthens. The window starts at the minimum and at most doubles in a round
+ * trip, because a burst cannot be taken back.
  */
 public final class WriteWindow {
   /** A write that waits for room. */

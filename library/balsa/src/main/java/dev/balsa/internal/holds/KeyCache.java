@@ -35,6 +35,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. The backend may hold its own lock while it calls the listener, so this class
  * never opens or closes a watch, or reports a loss, while holding its monitor.
+ *
+ * <p>For the entries that an instance has registered in a map, the watch only marks the keys that
+ * may need a write. Each write is conditional on the state of the store, so it can be repeated
+ * after any failure. A key that nobody keeps alive is deleted before it is created again, so no two
+ * owners share a token. A {@code follow} subscription has a separate copy, which starts with a
+ * linearizable read, and collects whole revisions until its listener is ready for them.
  */
 public class KeyCache implements AutoCloseable {
   /** How long a hold that did not wait goes without a watch. Most holds end sooner. */

@@ -21,6 +21,10 @@ import dev.balsa.kv.requests.RangeRequest;
  * <tr><td>{@code timers/GROUP}<td>is attached to the lease, so it exists until the group is due
  * </table>
  *
+ * <p>Each group has a permanent key and a key that expires with the lease. Before each take, a
+ * consumer compares the numbers of these two kinds of keys. If they differ, a group is due, and the
+ * consumer moves some of its elements to the tail.
+ *
  * @param prefix the prefix of all keys, which ends with a slash
  */
 public record QueueKeys(Bytes prefix) {

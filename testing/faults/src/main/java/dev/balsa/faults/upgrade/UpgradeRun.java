@@ -37,6 +37,27 @@ import java.util.stream.Stream;
 /**
  * Moves three members under load from an older build to a newer one, back, and forward again, and
  * then raises the cluster level. An instance runs once, and is not thread-safe.
+ *
+ * <p>The run fails unless it has observed each of these:
+ *
+ * <ul>
+ *   <li>moves: Each restarted member reported the other build, and the cluster level stayed the
+ *       same.
+ *   <li>old-leader, new-leader: In each mixed state, each build committed at least 100 entries as
+ *       the leader.
+ *   <li>old-to-new, new-to-old: The first member of each round received a snapshot while only the
+ *       other build could send one.
+ *   <li>too-early: Every member rejected an upgrade while an older member ran, and named it. So did
+ *       a member while the last older one was stopped.
+ *   <li>raise, new-snapshot: All members reached the higher level, and one received a snapshot at
+ *       that level.
+ *   <li>no-way-back: The older build then exited with code 16, and every file in its data directory
+ *       had the same SHA-256 digest as before.
+ *   <li>state-hashes: In each mixed state and after the raise, all members had the same hash of all
+ *       commands and results.
+ *   <li>session: One session of a level 1 client lasted throughout. It received results at its
+ *       level, and the stored result for each resent write.
+ * </ul>
  */
 public final class UpgradeRun implements AutoCloseable {
   private static final int MEMBERS = 3;
