@@ -6,7 +6,7 @@
  * dev.balsa.playground.Digests} is used to verify that two platforms produce the same events. All
  * classes use only features that TeaVM can translate to JavaScript.
  *
- * <p>Unlike the simulator, it does not include the driver or the log.
+ * <p>It has three to five cores. Unlike the simulator, it does not include the driver or the log.
  *
  * <ul>
  *   <li>{@code Plan}: the parameters that are drawn from a seed

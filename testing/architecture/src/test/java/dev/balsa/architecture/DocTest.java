@@ -26,7 +26,8 @@ final class DocTest {
       Pattern.compile("\\]\\((?![a-z][a-z0-9+.-]*:)([^()\\s#]+)[^()\\n]*\\)");
   private static final Pattern IMAGE = Pattern.compile("<img src=\"(\\.\\./[^\"]+)\"");
   private static final Pattern CODE = Pattern.compile("(?ms)^\\s*```.*?^\\s*```\\s*?$|`[^`\\n]+`");
-  private static final Pattern TEST = Pattern.compile("(?:`|\\{@code[\\s*]+)(?:\\w+ )?([A-Z]\\w*Test)\\b");
+  private static final Pattern TEST =
+      Pattern.compile("(?:`|\\{@code[\\s*]+)(?:\\w+ )?([A-Z]\\w*Test)\\b");
   private static final Path DESIGN = ROOT.resolve("docs/design");
   private static final int CHAPTER_WORDS_MAX = 3_000;
   private static final Pattern CHAPTER_REFERENCE = Pattern.compile("docs/design/[\\w.#-]*\\w");
@@ -160,7 +161,14 @@ final class DocTest {
   private static List<Path> pages() throws IOException {
     List<Path> pages = files(List.of("docs", "examples", "launcher", "packaging"), ".md");
     assertThat(pages).hasSizeGreaterThan(20);
-    Stream.of("README", "ARCHITECTURE", "CHANGELOG", "CONTRIBUTING", "SECURITY", "testing/README", "teaching/page/README")
+    Stream.of(
+            "README",
+            "ARCHITECTURE",
+            "CHANGELOG",
+            "CONTRIBUTING",
+            "SECURITY",
+            "testing/README",
+            "teaching/page/README")
         .forEach(name -> pages.add(ROOT.resolve(name + ".md")));
     return pages;
   }

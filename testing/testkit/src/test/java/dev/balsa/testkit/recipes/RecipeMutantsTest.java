@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Plants one bug at a time in the production classes and expects a simulation to violate the
- * matching property. The same seeds pass without the bug. {@code
- * -Dbalsa.mutants='dead party'} selects the bugs whose description contains that text.
+ * matching property. The same seeds pass without the bug. {@code -Dbalsa.mutants='dead party'}
+ * selects the bugs whose description contains that text.
  */
 @CampaignPart("recipes")
 class RecipeMutantsTest {
