@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -70,6 +71,14 @@ class CloseBoundTest {
     check(Seeds.FIRST, kind, List.of(Stuck.values()), Duration.ZERO, Duration.ZERO);
   }
 
+  @Test
+  void longerLeaseExtendsTheTimeOfTheLastCalls() throws Exception {
+    List<Stuck> stuck = List.of(Stuck.HOLD, Stuck.ON_LOST);
+    Duration took = check(Seeds.FIRST, Instance.FOLLOWER, stuck, Duration.ZERO, ofSeconds(5));
+
+    assertThat(took).as("the TTL, and 2 s after it").isBetween(ofSeconds(17), ofSeconds(18));
+  }
+
   @ParameterizedTest
   @MethodSource("seeds")
   void drawnThingsAreStuck(long seed) throws Exception {
@@ -84,7 +93,7 @@ class CloseBoundTest {
         ofSeconds(isLonger ? random.nextInt(20) : 0));
   }
 
-  private void check(
+  private Duration check(
       long seed, Instance kind, List<Stuck> stuck, Duration moreTimeout, Duration moreTtl)
       throws Exception {
     // The test kit gives its clients the settings of the members, but their default is longer.
@@ -136,6 +145,7 @@ class CloseBoundTest {
         // The lease is renewed for one TTL, and at least two thirds of another then remain.
         assertThat(granted.join().minus(start)).isGreaterThan(ttl.multipliedBy(3).dividedBy(2));
       }
+      return took;
     }
   }
 
