@@ -9,7 +9,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -72,7 +71,8 @@ public final class LoadGenerator implements AutoCloseable {
   /**
    * Sends the requests numbered 0 to {@code count - 1}, and waits for them.
    *
-   * @throws CompletionException if one fails; no further request is sent and none is in flight
+   * @throws java.util.concurrent.CompletionException if one fails; no further request is sent and
+   *     none is in flight
    */
   public static void sendAll(
       int count, int maxOutstanding, IntFunction<CompletableFuture<?>> request) {

@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Behaves like {@link java.util.concurrent.ScheduledThreadPoolExecutor} with its default policies,
  * on the threads and the clock of a simulated process. Thread-safe.
- *
- * <p>The JDK's executors cannot be used, because they read the real clock and park their threads.
- * The workers are paused and killed with their process.
  */
 final class SimulatedThreadPool implements ScheduledExecutorService {
   /*

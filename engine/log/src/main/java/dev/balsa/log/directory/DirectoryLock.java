@@ -18,20 +18,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Locks a data directory against other processes and records the lock holder.
- *
- * <p>The operating system releases a file lock when the process closes any handle to that file, so
- * a second attempt in the same JVM must fail before opening it. The file is therefore first claimed
- * in a system property, {@code dev.balsa.lock.*}, which copies of Balsa in other class loaders also
- * see.
- */
+/** Locks a data directory against other processes and records the lock holder. */
 final class DirectoryLock implements AutoCloseable {
   /*
    * The operating system releases the lock when the process exits, but also when the process closes
    * any handle to the file. A second attempt in the same process must therefore fail before it
-   * opens the file, so each attempt first claims the file. A claim is a system property, because
-   * every copy of Balsa in the process must see it, whatever its class loader or version.
+   * opens the file, so each attempt first claims the file. A claim is a system property,
+   * dev.balsa.lock.*, because every copy of Balsa in the process must see it, whatever its class
+   * loader or version.
    *
    * The holder locks two bytes. The first excludes other holders. The second shows that it is
    * running, and can be tested only by locking it briefly, so a new holder waits for that one. Both

@@ -5,13 +5,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Locale;
 
-/**
- * Resolves host names without the JVM's long-lived cache, so that a moved member is found.
- *
- * <p>The JVM caches lookups for 30 seconds, and a library must not change that setting. The cache
- * is case-sensitive and DNS is not, so this class changes the capitalization of the host name every
- * two seconds. The client's {@code UncachedResolver} does the same.
- */
+/** Resolves host names without the JVM's long-lived cache, so that a moved member is found. */
 final class UncachedHosts {
   /*
    * The JVM caches addresses for 30 seconds and failures for 10, and only the application may

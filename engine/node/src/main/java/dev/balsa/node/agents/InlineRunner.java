@@ -9,11 +9,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the core inline on the thread that enqueues a message, which avoids waking another thread.
  * The node's dedicated consensus thread handles deadlines and takes over when there is more work.
- *
- * <p>Two kinds of callers only wake the dedicated thread. A virtual thread could lose its carrier
- * during a turn, which would stall heartbeats. A thread with little stack left could overflow it,
- * which would stop the node. Java does not report the remaining stack, so a caller first recurses
- * 1,000 frames deep and catches the {@code StackOverflowError}.
  */
 final class InlineRunner implements AgentRunner {
   /*
@@ -26,7 +21,8 @@ final class InlineRunner implements AgentRunner {
    *
    * Some threads must not run the core, and only wake the dedicated thread. A virtual thread may
    * lose its carrier mid-turn, which would stall heartbeats. A thread that is low on stack could
-   * overflow mid-turn, which would fail the node.
+   * overflow mid-turn, which would fail the node. Java does not report the remaining stack, so a
+   * visitor first recurses 1,000 frames deep.
    */
   private static final System.Logger LOGGER = AsyncLogger.of(InlineRunner.class);
 

@@ -10,12 +10,7 @@ import dev.balsa.internal.threads.Deadline;
 import dev.balsa.kv.requests.KeyValue;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Removes elements from a queue, but only after decoding them. Thread-safe.
- *
- * <p>A single consumer reads the first element and deletes it conditionally. After a conflict, it
- * has the store mark an element as for a delivery, which costs a second write but never conflicts.
- */
+/** Removes elements from a queue, but only after decoding them. Thread-safe. */
 final class Takes<T> {
   /*
    * A single consumer finds the first element when it counts them, and deletes it with one
