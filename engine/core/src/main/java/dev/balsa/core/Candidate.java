@@ -17,6 +17,9 @@ final class Candidate implements Role {
   /** The part of the election timeout that allows for slow disks. */
   private long disksNanos;
 
+  /** Whether another candidate has asked for this server's vote in this term. */
+  private boolean hasRival;
+
   private long retryDeadlineNanos;
 
   /** The highest write latency among the servers that granted a pre-vote. */
@@ -113,8 +116,10 @@ final class Candidate implements Role {
         state.note(RarePath.CANDIDATE_STEPPED_DOWN);
         yield new Follower(state, electionDeadlineNanos).on(request);
       }
-      case Message.RequestVote request ->
-          Voting.respond(state, request) ? new Follower(state, freshDeadlineNanos()) : this;
+      case Message.RequestVote request -> {
+        hasRival = true;
+        yield Voting.respond(state, request) ? new Follower(state, freshDeadlineNanos()) : this;
+      }
       case Message.PreVoteResponse response -> {
         if (preVote && response.requestTerm() == state.term()) {
           count(response.from(), response.granted());
@@ -159,7 +164,7 @@ final class Candidate implements Role {
     if (state.configuration().isQuorum(granted::contains)) {
       return preVote ? elect(state, false, votersDiskNanos) : new Leader(state);
     }
-    if (state.configuration().isQuorum(responded::contains)) {
+    if (hasRival && state.configuration().isQuorum(responded::contains)) {
       limitWaitForDisks();
     }
     if (state.nowNanos() - electionDeadlineNanos >= 0) {
@@ -175,8 +180,9 @@ final class Candidate implements Role {
   }
 
   /**
-   * Called once a quorum has responded without electing this server. That has shown how fast a
-   * quorum's disks are now, so the other voters get only as long again. One of them may hang.
+   * Called once a quorum has split its votes. That has shown how fast a quorum's disks are now, so
+   * the other voters get only as long again. One of them may hang. A rejection alone shows nothing,
+   * because it needs no write.
    */
   private void limitWaitForDisks() {
     long limitNanos = Math.min(disksNanos, 2 * (state.nowNanos() - beganNanos));

@@ -121,11 +121,25 @@ class SlowDiskTest {
     server.deadline();
     server.receive(wouldVote(2, 3_600_000));
     server.wait(quorumMillis).persisted();
+    server.receive(new Message.RequestVote(3, 1, 1, 0, 0, false));
     server.receive(new Message.RequestVoteResponse(3, 1, 1, false));
     server.run(quorumMillis + 99);
     assertThat(server.raft().role()).isEqualTo(RoleName.CANDIDATE);
     server.run(101);
     assertThat(server.raft().role()).isEqualTo(RoleName.PRE_CANDIDATE);
+  }
+
+  /** Member 3 has a longer log and rejects every attempt at once, so member 2 is needed. */
+  @Test
+  void candidateWithoutARivalWaitsForASlowVoterAfterARejection() {
+    OneServer server = OneServer.of(3);
+    server.deadline();
+    server.receive(wouldVote(2, 500));
+    server.persisted();
+    server.receive(new Message.RequestVoteResponse(3, 1, 1, false));
+    server.run(500);
+    server.receive(new Message.RequestVoteResponse(2, 1, 1, true));
+    assertThat(server.raft().role()).isEqualTo(RoleName.LEADER);
   }
 
   @Test
