@@ -1,6 +1,5 @@
 package dev.balsa.net;
 
-import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -20,7 +19,8 @@ public final class HostPort {
 
   /** Returns the address of a host, which may be an IPv6 address without brackets. */
   public static String format(String host, int port) {
-    return NetUtil.toSocketAddressString(host, port);
+    // Netty's NetUtil omits the brackets of some valid addresses, such as 64:ff9b::10.0.0.1.
+    return (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
   }
 
   /** Returns the host of an address, without brackets. */
