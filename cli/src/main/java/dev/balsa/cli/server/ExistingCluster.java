@@ -171,7 +171,8 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
             .formatted(hex, hex));
   }
 
-  private static MemberIdentity identity(ClusterDescription cluster, long id, boolean joins) {
+  /** An added voter has run, even if no peer that responds has met it, and so has lost its data. */
+  static MemberIdentity identity(ClusterDescription cluster, long id, boolean joins) {
     Configuration now = cluster.members();
     List<Member> members =
         Stream.concat(
@@ -182,7 +183,7 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
             .toList();
     return new MemberIdentity(
         MemberConfig.nameOf(cluster.clusterId()),
-        cluster.started().contains(id) ? MemberId.number(id) : id,
+        cluster.started().contains(id) || now.votes(id) ? MemberId.number(id) : id,
         members,
         joins,
         cluster.aliases());
