@@ -38,6 +38,7 @@ class NoFlagsTest {
     Process session = builder.redirectErrorStream(true).start();
     try {
       assertThat(new String(session.getInputStream().readAllBytes(), UTF_8))
+          .containsPattern("paused on port 9000: 7 .*Resume the paused nodes")
           .contains("put: 0 OK\n", "get: 0 hello\n")
           .containsPattern("running Balsa \\S+, whose highest cluster level is 1")
           .containsPattern("the cluster is at level 1, and its ID is (?!0{16})[0-9a-f]{16}")
@@ -80,6 +81,9 @@ class NoFlagsTest {
               .redirectOutput(log.toFile())
               .start();
       try {
+        try (ServerSocket paused = new ServerSocket(9000, 50, InetAddress.getLoopbackAddress())) {
+          print("paused on port " + paused.getLocalPort(), "put greeting lab --timeout=1");
+        }
         Await.until(
             "the server is ready",
             () -> !server.isAlive() || Files.readString(log).contains("ready to serve"));

@@ -32,6 +32,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -114,13 +116,21 @@ public final class EndpointOptions {
 
   /** Other programs use the lab's ports too. A paused node must not delay the command. */
   private boolean isRunning(Layout lab) {
+    // A short --timeout must not send a command that is meant for the lab to another server.
+    Duration wait = Collections.max(List.of(timeout(), ClientSettings.DEFAULT.requestTimeout()));
     List<Callable<Membership.Member>> requests =
         lab.nodes().stream()
             .filter(node -> isListening(lab.client(node)))
-            .<Callable<Membership.Member>>map(node -> () -> identify(lab, node))
+            .<Callable<Membership.Member>>map(node -> () -> identify(lab, node, wait))
             .toList();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      return !requests.isEmpty() && threads.invokeAny(requests) != null;
+      return !requests.isEmpty()
+          && threads.invokeAny(requests, wait.toMillis(), TimeUnit.MILLISECONDS) != null;
+    } catch (TimeoutException silent) {
+      throw new Failure(
+          ExitCode.UNAVAILABLE,
+          "A port of the lab is open, but no node responds. Resume the paused nodes, or specify "
+              + "other addresses with --endpoints.");
     } catch (ExecutionException noLabNode) {
       return false;
     } catch (InterruptedException e) {
@@ -130,10 +140,9 @@ public final class EndpointOptions {
   }
 
   /** Throws unless a member with the node's peer address responds. Sends no password. */
-  private Membership.Member identify(Layout lab, long node) {
-    // A short --timeout must not send a command that is meant for the lab to another server.
-    Duration wait = Collections.max(List.of(timeout(), ClientSettings.DEFAULT.requestTimeout()));
-    try (var client = new EtcdClient(lab.client(node), settings(wait).withConnectTimeout(wait))) {
+  private Membership.Member identify(Layout lab, long node, Duration wait) {
+    ClientSettings untilCanceled = settings(wait).withConnectTimeout(wait).withRequestTimeout(null);
+    try (var client = new EtcdClient(lab.client(node), untilCanceled)) {
       MemberStatus status = client.call(AdminRpc.STATUS, MemberStatusRequest.getDefaultInstance());
       return status.getMembers().getMembersList().stream()
           .filter(member -> member.getAddress().equals(lab.address(node)))
