@@ -10,6 +10,7 @@ import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.running.RunningMember;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
+import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testkit.TestCluster;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Closing ends in time and releases no hold early, whatever is stuck. All times are simulated. */
+@CampaignPart("models")
 class CloseBoundTest {
   private static final Duration BOUND = ofSeconds(25);
   private static final Duration LEASE_TTL = ofSeconds(10);
