@@ -14,7 +14,6 @@ import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
-import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +61,7 @@ final class Endpoint implements AutoCloseable {
 
   @SuppressWarnings("deprecation") // The alternative is to register the resolver for the whole JVM.
   Endpoint(InetSocketAddress address, ClientSettings settings) {
-    name = NetUtil.toSocketAddressString(address.getHostString(), address.getPort());
+    name = UncachedResolver.authority(address.getHostString(), address.getPort());
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget("endpoint:///member")
             .nameResolverFactory(UncachedResolver.of(address))

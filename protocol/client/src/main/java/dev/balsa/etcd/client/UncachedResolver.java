@@ -5,7 +5,6 @@ import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.Status;
 import io.grpc.StatusOr;
-import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -63,9 +62,14 @@ final class UncachedResolver extends NameResolver {
     };
   }
 
+  /** Returns {@code host:port}, with an IPv6 address in brackets. */
+  static String authority(String host, int port) {
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+  }
+
   @Override
   public String getServiceAuthority() {
-    return NetUtil.toSocketAddressString(host, port);
+    return authority(host, port);
   }
 
   @Override
@@ -131,7 +135,7 @@ final class UncachedResolver extends NameResolver {
     if (host.contains("_")) {
       attributes.set(
           EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE,
-          NetUtil.toSocketAddressString(address.getHostAddress(), port));
+          authority(address.getHostAddress(), port));
     }
     return new EquivalentAddressGroup(new InetSocketAddress(address, port), attributes.build());
   }
