@@ -22,18 +22,23 @@ public final class RejoinSteps {
   /** Runs a scenario with automatic rejoining, with several seeds. */
   public static void play(int members, Consumer<Scenario> story) {
     for (long seed = 1; seed <= SEEDS; seed++) {
-      Plan plan =
-          CalmPlan.of(
-              seed,
-              members,
-              CalmPlan.CALM,
-              Scenario.SHORT_SEGMENT_BYTES,
-              SnapshotLimits.DEFAULT,
-              LeadershipPlan.PLAIN);
-      Scenario scenario = Scenario.of(plan.withMembership(new MembershipPlan(members, 0, true)));
-      story.accept(scenario);
-      scenario.finish();
+      play(seed, members, members, story);
     }
+  }
+
+  /** Runs a scenario with one seed, on a number of machines that includes spares. */
+  public static void play(long seed, int members, int machines, Consumer<Scenario> story) {
+    Plan plan =
+        CalmPlan.of(
+            seed,
+            members,
+            CalmPlan.CALM,
+            Scenario.SHORT_SEGMENT_BYTES,
+            SnapshotLimits.DEFAULT,
+            LeadershipPlan.PLAIN);
+    Scenario scenario = Scenario.of(plan.withMembership(new MembershipPlan(machines, 0, true)));
+    story.accept(scenario);
+    scenario.finish();
   }
 
   /** Wipes a machine's data directory and restarts it. */

@@ -50,8 +50,6 @@ final class Fingerprint {
               "core.Leader.oldTermNoted",
               "core.Reconfiguration.waitNoted",
               "core.Follower.respondedBeforeDurable",
-              // A value that only shortens the wait for slow disks.
-              "core.Candidate.hasRival",
               // A value that is computed again before each use.
               "core.Reconfiguration.caughtUp",
               // Values without effect, because every snapshot of a model needs space.
