@@ -503,11 +503,18 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
     CompletableFuture<Boolean> closed = new CompletableFuture<>();
     Runnable close =
         () -> {
-          member.close();
-          observers.stop();
-          closed.complete(true);
+          try {
+            member.close();
+            observers.stop();
+          } finally {
+            closed.complete(true);
+          }
         };
-    member.closer().execute(close);
+    try {
+      member.closer().execute(close);
+    } catch (OutOfMemoryError noThread) {
+      close.run(); // Waiting would not help if the member's own threads are the ones that must end.
+    }
     // The node transfers leadership, takes its last snapshot, and then waits for its threads.
     NodeLimits.Timeouts node = memberSettings().node().timeouts();
     long reserveMillis = node.transferTimeoutMillis() + 2L * node.closeTimeoutMillis();

@@ -3,6 +3,7 @@ package dev.balsa.internal.running;
 import dev.balsa.internal.machine.CombinedMachine;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.kv.Store;
+import dev.balsa.log.Daemons;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.net.tcp.TcpTransport;
 import dev.balsa.node.EntriesLostException;
@@ -57,7 +58,7 @@ public interface RunningMember extends AutoCloseable {
 
   /** Returns where to run {@link #close}, for which a disk or a state machine may never return. */
   default Executor closer() {
-    return task -> threads().start("balsa-close", task);
+    return task -> Daemons.forCaller("balsa-close").newThread(task).start();
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.balsa.testkit.recipes;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +97,37 @@ class CloseBoundTest {
         ofSeconds(isLonger ? random.nextInt(20) : 0));
   }
 
+  @Test
+  void memberClosesWithoutAnotherThread() throws Exception {
+    Executor atLimit =
+        task -> {
+          throw new OutOfMemoryError("unable to create native thread");
+        };
+    assertThat(timeOfClose(atLimit, () -> {})).isLessThan(ofSeconds(1));
+  }
+
+  @Test
+  void errorWhileFilesCloseEndsTheWait() throws Exception {
+    Executor closer = task -> assertThatThrownBy(task::run).hasMessage("unloaded");
+    Runnable fail =
+        () -> {
+          throw new NoClassDefFoundError("unloaded");
+        };
+    assertThat(timeOfClose(closer, fail)).isLessThan(ofSeconds(1));
+  }
+
+  private Duration timeOfClose(Executor closer, Runnable beforeFiles) throws Exception {
+    try (var started = new TestCluster(1, Seeds.FIRST)) {
+      cluster = started;
+      var member = (EmbeddedMember) cluster.member(cluster.leader());
+      watchFiles(member, closer, beforeFiles);
+      Duration start = cluster.elapsed();
+      member.close();
+      assertThat(filesReached.get()).isNotNull();
+      return cluster.elapsed().minus(start);
+    }
+  }
+
   private Duration check(
       long seed, Instance kind, List<Stuck> stuck, Duration moreTimeout, Duration moreTtl)
       throws Exception {
@@ -124,7 +157,11 @@ class CloseBoundTest {
             case ETCD_CLIENT -> cluster.etcdClient();
           };
       if (closing instanceof EmbeddedMember member) {
-        watchFiles(member, stuck.contains(Stuck.FILES));
+        if (stuck.contains(Stuck.FILES)) {
+          watchFiles(member, task -> member.threads().start("balsa-close", task), never::join);
+        } else {
+          watchFiles(member, Runnable::run, () -> {});
+        }
       }
       Hold hold = stuck.contains(Stuck.HOLD) ? closing.lock("l").acquire() : null;
       CompletableFuture<Duration> granted = other.async(() -> timeOfGrant(other, hold));
@@ -211,20 +248,19 @@ class CloseBoundTest {
   }
 
   /** A simulated member closes at once, so this puts a real one's thread and delay before it. */
-  private void watchFiles(EmbeddedMember member, boolean areStuck) throws Exception {
+  private void watchFiles(EmbeddedMember member, Executor closer, Runnable before)
+      throws Exception {
     Field field = EmbeddedMember.class.getDeclaredField("member");
     field.setAccessible(true);
     Object simulated = field.get(member);
     InvocationHandler handler =
         (proxy, method, arguments) -> {
-          if (method.getName().equals("closer") && areStuck) {
-            return InvocationHandler.invokeDefault(proxy, method);
+          if (method.getName().equals("closer")) {
+            return closer;
           }
           if (method.getName().equals("close")) {
             filesReached.set(cluster.elapsed());
-            if (areStuck) {
-              never.join();
-            }
+            before.run();
           }
           return method.invoke(simulated, arguments);
         };
