@@ -2,38 +2,21 @@ package dev.balsa.cli.client;
 
 import dev.balsa.Member;
 import dev.balsa.cli.output.Failure;
-import dev.balsa.etcd.admin.MemberStatus;
-import dev.balsa.etcd.admin.MemberStatusRequest;
-import dev.balsa.etcd.admin.Membership;
-import dev.balsa.etcd.client.AdminRpc;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.ClientSettings;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.rpc.AuthenticateRequest;
-import dev.balsa.lab.LabNodeArguments;
-import dev.balsa.lab.nodefiles.DirectorySettings;
-import dev.balsa.lab.nodefiles.Layout;
 import dev.balsa.server.ExitCode;
 import dev.balsa.server.migration.SourceCluster;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.Socket;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -87,11 +70,9 @@ public final class EndpointOptions {
   public List<InetSocketAddress> addresses() {
     String variable = System.getenv(VARIABLE);
     if (named.isEmpty() && variable == null) {
-      Path directory = LabNodeArguments.chosenDirectory(null);
-      Layout lab = DirectorySettings.read(directory).layout(directory);
-      return isRunning(lab)
-          ? lab.nodes().stream().map(lab::client).toList()
-          : List.of(DEFAULT_SERVER);
+      // A short --timeout must not send a command that is meant for the lab to another server.
+      Duration wait = Collections.max(List.of(timeout(), ClientSettings.DEFAULT.requestTimeout()));
+      return RunningLab.endpoints(settings(wait), wait).orElse(List.of(DEFAULT_SERVER));
     }
     return addresses(named.isEmpty() ? List.of(variable.split(",", -1)) : named, security);
   }
@@ -112,52 +93,6 @@ public final class EndpointOptions {
       addresses.add(new InetSocketAddress(address.host(), address.port()));
     }
     return addresses;
-  }
-
-  /** Other programs use the lab's ports too. A paused node must not delay the command. */
-  private boolean isRunning(Layout lab) {
-    // A short --timeout must not send a command that is meant for the lab to another server.
-    Duration wait = Collections.max(List.of(timeout(), ClientSettings.DEFAULT.requestTimeout()));
-    List<Callable<Membership.Member>> requests =
-        lab.nodes().stream()
-            .filter(node -> isListening(lab.client(node)))
-            .<Callable<Membership.Member>>map(node -> () -> identify(lab, node, wait))
-            .toList();
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      return !requests.isEmpty()
-          && threads.invokeAny(requests, wait.toMillis(), TimeUnit.MILLISECONDS) != null;
-    } catch (TimeoutException silent) {
-      throw new Failure(
-          ExitCode.UNAVAILABLE,
-          "A port of the lab is open, but no node responds. Resume the paused nodes, or specify "
-              + "other addresses with --endpoints.");
-    } catch (ExecutionException noLabNode) {
-      return false;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while looking for the lab's nodes", e);
-    }
-  }
-
-  /** Throws unless a member with the node's peer address responds. Sends no password. */
-  private Membership.Member identify(Layout lab, long node, Duration wait) {
-    ClientSettings untilCanceled = settings(wait).withConnectTimeout(wait).withRequestTimeout(null);
-    try (var client = new EtcdClient(lab.client(node), untilCanceled)) {
-      MemberStatus status = client.call(AdminRpc.STATUS, MemberStatusRequest.getDefaultInstance());
-      return status.getMembers().getMembersList().stream()
-          .filter(member -> member.getAddress().equals(lab.address(node)))
-          .findAny()
-          .orElseThrow();
-    }
-  }
-
-  private static boolean isListening(InetSocketAddress address) {
-    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      socket.connect(address, (int) CONNECT_TIMEOUT.toMillis());
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
   }
 
   /**

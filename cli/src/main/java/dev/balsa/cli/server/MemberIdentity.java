@@ -228,6 +228,6 @@ record MemberIdentity(
             .directory(flags.memberDirectory())
             .listen(flags.urls(Flag.LISTEN_PEER_URLS).getFirst().address())
             .security(security);
-    return joins ? cluster.joiningAs(id) : cluster;
+    return joins ? cluster.joining().addedAs(id) : cluster;
   }
 }

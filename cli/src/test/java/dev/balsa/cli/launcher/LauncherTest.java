@@ -415,8 +415,10 @@ class LauncherTest {
             .map(word -> word.replace(root.toString(), "/usr/lib/balsa").replaceAll("[<>]", ""))
             .toList();
     Path packaging = Sources.root().resolve("packaging");
+    String ofImageOnly = "-Dbalsa.formerWorkingDirectory=/";
     assertThat(Files.readAllLines(packaging.resolve("image/etcd.options")))
-        .filteredOn(line -> !line.startsWith("#"))
+        .contains(ofImageOnly)
+        .filteredOn(line -> !line.startsWith("#") && !line.equals(ofImageOnly))
         .isEqualTo(withoutShell);
     assertThat(packaging.resolve("helm/balsa/templates/statefulset.yaml"))
         .content()

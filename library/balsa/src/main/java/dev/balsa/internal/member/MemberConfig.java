@@ -213,9 +213,9 @@ public record MemberConfig(
     return part(part.withJoins(true));
   }
 
-  /** Like {@link #joining()}, for a member that knows the ID under which it was added. */
-  public MemberConfig joiningAs(long id) {
-    return part(part.withJoins(true).withAddedId(id));
+  /** Returns a copy for a {@linkplain #joining joining} member that knows its ID. */
+  public MemberConfig addedAs(long id) {
+    return part(part.withAddedId(id));
   }
 
   /** Returns a copy for a member that replaces a lost directory; see docs/server/rejoin.md. */

@@ -172,6 +172,7 @@ class MemberOptionsTest {
     copies.add("unsafeWithoutTls", MemberConfig::unsafeWithoutTls, "security=UnsafePlaintext");
     copies.alternatives("tls", "security", "unsafeWithoutTls");
     copies.add("joining", MemberConfig::joining, "joins=true");
+    copies.add("addedAs", c -> c.addedAs(9), "addedId=9");
     copies.add("rejoining", MemberConfig::rejoining, "rejoins=true");
     copies.add("formingWithAll", MemberConfig::formingWithAll, "formsWithAll=true");
     copies.add("machine", c -> c.machine(Echo::new), "machines");
