@@ -1,6 +1,7 @@
 package dev.balsa.bench.etcd;
 
 import dev.balsa.bench.framework.BarChart;
+import dev.balsa.bench.framework.Measurement;
 import dev.balsa.bench.framework.Row;
 import dev.balsa.bench.framework.Samples;
 import java.util.ArrayList;
@@ -14,6 +15,8 @@ final class Comparison {
   private record Key(String part, ComparedMetric metric, String server) {}
 
   private final Map<Key, Samples> results = new LinkedHashMap<>();
+  private final Map<Key, Samples> latencies = new HashMap<>();
+  private final Map<Key, Samples> cpuTimes = new HashMap<>();
   private final String baseline;
 
   Comparison(String baseline) {
@@ -24,26 +27,39 @@ final class Comparison {
     results.computeIfAbsent(new Key(part, metric, server), _ -> new Samples()).add(round, value);
   }
 
+  /** Adds a rate whose row also compares the median latency and the CPU time per operation. */
+  void add(String part, ComparedMetric rate, String server, int round, Measurement measured) {
+    add(part, rate, server, round, measured.perSecond());
+    Key key = new Key(part, rate, server);
+    latencies.computeIfAbsent(key, _ -> new Samples()).add(round, measured.micros(50));
+    cpuTimes.computeIfAbsent(key, _ -> new Samples()).add(round, measured.cpuMicros());
+  }
+
   /** Returns the medians of each metric, and the spread of the ratios within a round. */
   List<Row> rows() {
     List<Row> rows = new ArrayList<>();
     for (Key key : compared()) {
-      Samples ratios = samples(key).dividedBy(baselineOf(key));
+      Samples ratios = ratios(results, key);
       ComparedMetric metric =
           baseline.equals(Programs.ETCD)
               ? key.metric
               : key.metric.withTarget(ComparedMetric.NO_TARGET);
-      rows.add(
+      Row row =
           new Row()
               .add("part", "part", key.part)
               .add("metric", "metric", metric.title())
               .add("server", "server", key.server)
-              .add("value", "result", samples(key).median(), 0)
-              .add("baseline", baseline, baselineOf(key).median(), 0)
+              .add("value", "result", samples(results, key, key.server).median(), 0)
+              .add("baseline", baseline, samples(results, key, baseline).median(), 0)
               .add("ratio", "ratio", ratios.median(), 2)
               .add("min", "min", ratios.min(), 2)
-              .add("max", "max", ratios.max(), 2)
-              .add("target", "target", metric.target(), 2)
+              .add("max", "max", ratios.max(), 2);
+      if (latencies.containsKey(key)) {
+        row.add("latencyRatio", "p50 ratio", ratios(latencies, key).median(), 2)
+            .add("cpuRatio", "CPU ratio", ratios(cpuTimes, key).median(), 2);
+      }
+      rows.add(
+          row.add("target", "target", metric.target(), 2)
               .add("verdict", "verdict", metric.verdict(ratios.median())));
     }
     return rows;
@@ -57,7 +73,7 @@ final class Comparison {
       BarChart.Panel panel =
           panels.computeIfAbsent(key.part + unit, _ -> chart.panel(key.part, unit));
       panel.reference(baseline, 1);
-      panel.bar(key.metric.title(), key.server, samples(key).dividedBy(baselineOf(key)).median());
+      panel.bar(key.metric.title(), key.server, ratios(results, key).median());
     }
   }
 
@@ -68,11 +84,11 @@ final class Comparison {
     return others.isEmpty() ? List.copyOf(results.keySet()) : others;
   }
 
-  private Samples baselineOf(Key key) {
-    return samples(new Key(key.part, key.metric, baseline));
+  private Samples ratios(Map<Key, Samples> all, Key key) {
+    return samples(all, key, key.server).dividedBy(samples(all, key, baseline));
   }
 
-  private Samples samples(Key key) {
-    return results.getOrDefault(key, new Samples());
+  private static Samples samples(Map<Key, Samples> all, Key key, String server) {
+    return all.getOrDefault(new Key(key.part, key.metric, server), new Samples());
   }
 }

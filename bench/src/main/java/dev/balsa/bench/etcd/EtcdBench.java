@@ -39,11 +39,12 @@ import picocli.CommandLine.Option;
     description = {
       "Compares Balsa's release with etcd, under Kubernetes' load and others.",
       "Each server has three members that sync every write. The servers take turns, in an order"
-          + " that is reversed in every round. Takes about 20 minutes. Use an otherwise idle Linux"
+          + " that is reversed in every round. Takes about 26 minutes. Use an otherwise idle Linux"
           + " machine. The parts are:",
       "  KUBERNETES  32 writers update 10,000 objects of 3 KiB; 3 watches, 1 lister",
       "  ZONES       the same at a fixed rate, with a 2 ms round trip between members",
       "  SMALL       64 clients put and read values of 256 bytes",
+      "  WORKLOADS   a short load on each feature, with a small and a large input",
       "  LARGE       16 clients put values of 100 KB",
       "  COLD        the puts in the first 8 seconds of a new cluster",
       "  CHECK_PERF  'etcdctl check perf' on a new cluster, beside two busy loops",
@@ -65,6 +66,7 @@ public final class EtcdBench extends Benchmark {
     COLD,
     CHECK_PERF,
     RESTART,
+    WORKLOADS,
     FAILOVER
   }
 
@@ -86,7 +88,7 @@ public final class EtcdBench extends Benchmark {
       paramLabel = "PART",
       split = ",",
       // LARGE is last because the disk may stay busy after it.
-      defaultValue = "KUBERNETES,ZONES,SMALL,COLD,CHECK_PERF,RESTART,LARGE",
+      defaultValue = "KUBERNETES,ZONES,SMALL,COLD,CHECK_PERF,RESTART,WORKLOADS,LARGE",
       description = "Measurements to run (default: ${DEFAULT-VALUE}).")
   private List<Part> parts = List.of();
 
@@ -107,7 +109,7 @@ public final class EtcdBench extends Benchmark {
       paramLabel = "N",
       description =
           "Warm-up time of each cluster in seconds (default: ${DEFAULT-VALUE}). etcd has no code to"
-              + " compile, and gets a fifth of it.")
+              + " compile, and gets a fifth of it. Each variant of WORKLOADS gets half.")
   private int warmUpSeconds = 60;
 
   @Option(
@@ -125,6 +127,7 @@ public final class EtcdBench extends Benchmark {
               + " (default: ${DEFAULT-VALUE}).")
   private String faultNames = "kill-leader";
 
+  @Mixin private final Workloads workloads = new Workloads();
   @Mixin private final ChartOption chartOption = new ChartOption();
 
   /** Defaults to the working directory, because the temporary one may be in memory. */
@@ -139,18 +142,24 @@ public final class EtcdBench extends Benchmark {
     Check.range("--warm-up", warmUpSeconds, 0, 600);
     Check.range("--rate", zoneRate, 1, 100_000);
     List<Fault> faults = Fault.parse(faultNames, MEMBERS);
+    workloads.validate();
     BenchClients.useOneThread();
     List<Server> servers = programs.servers(!withoutEtcd);
     Comparison comparison = new Comparison(servers.getFirst().name());
     for (Part part : parts) {
       Path data = directory.resolve("clusters");
-      try (Clusters clusters = new Clusters(part, data)) {
-        for (Server server : servers) {
-          clusters.prepare(server, faults);
-        }
-        for (int round = 1; round <= rounds; round++) {
-          for (Server server : round % 2 == 1 ? servers : servers.reversed()) {
-            clusters.measure(server, round, comparison);
+      if (part == Part.WORKLOADS) {
+        Duration warmUp = Duration.ofSeconds(warmUpSeconds).dividedBy(2);
+        workloads.run(servers, rounds, warmUp, data, comparison, this::progress);
+      } else {
+        try (Clusters clusters = new Clusters(part, data)) {
+          for (Server server : servers) {
+            clusters.prepare(server, faults);
+          }
+          for (int round = 1; round <= rounds; round++) {
+            for (Server server : round % 2 == 1 ? servers : servers.reversed()) {
+              clusters.measure(server, round, comparison);
+            }
           }
         }
       }
@@ -198,6 +207,7 @@ public final class EtcdBench extends Benchmark {
             case COLD -> cold(command, data, warmUp);
             case CHECK_PERF -> checkPerf(command, data);
             case RESTART -> restart(start(command, data));
+            case WORKLOADS -> throw new AssertionError("it has a cluster for each variant");
             case FAILOVER ->
                 failover(
                     cutsLinks
@@ -311,7 +321,7 @@ public final class EtcdBench extends Benchmark {
     Duration duration = Duration.ofSeconds(seconds);
     Measurement puts =
         KvLoad.measure(cluster, LARGE_CLIENTS, KvLoad::putLarge, KvLoad.RAMP_UP, duration);
-    results.accept(rate("puts/s"), puts.perSecond());
+    results.accept(rate("puts/s").withTarget(1.2), puts.perSecond());
     results.accept(cost("p99, µs"), puts.micros(99));
   }
 
@@ -328,7 +338,7 @@ public final class EtcdBench extends Benchmark {
       for (int clients : List.of(1, CLIENTS)) {
         try (LocalCluster cluster = LocalCluster.start(MEMBERS, command, data)) {
           results.accept(
-              rate("puts/s, " + clients + " in flight").withTarget(clients == 1 ? 0.5 : 0.8),
+              rate("puts/s, " + clients + " in flight").withTarget(0.8),
               KvLoad.measure(cluster, clients, KvLoad::put, Duration.ZERO, COLD_DURATION)
                   .perSecond());
         }

@@ -109,9 +109,9 @@ final class KvLoad {
     return KEY_BYTES.get(ThreadLocalRandom.current().nextInt(keys));
   }
 
-  private static void check(boolean correct, Object response) {
+  static void check(boolean correct, Object response) {
     if (!correct) {
-      throw new IllegalStateException("wrong response: " + response);
+      throw new IllegalStateException("wrong response: %.500s".formatted(response));
     }
   }
 }

@@ -8,7 +8,8 @@ import java.util.List;
 
 /** Opens clients that each have their own connection, and closes them together. Not thread-safe. */
 public final class BenchClients implements AutoCloseable {
-  private static final ClientSettings SETTINGS =
+  /** The settings of a client that never resends a request. */
+  public static final ClientSettings SETTINGS =
       ClientSettings.DEFAULT
           .withRequestTimeout(LocalCluster.TIMEOUT)
           .withConnectTimeout(LocalCluster.TIMEOUT)
@@ -32,7 +33,12 @@ public final class BenchClients implements AutoCloseable {
 
   /** Returns a new client of one member. It never resends a request. */
   public EtcdClient open(long member) {
-    clients.add(new EtcdClient(cluster.member(member).clientAddress(), SETTINGS));
+    return open(member, SETTINGS);
+  }
+
+  /** Returns a new client of one member, with the given settings. */
+  public EtcdClient open(long member, ClientSettings settings) {
+    clients.add(new EtcdClient(cluster.member(member).clientAddress(), settings));
     return clients.getLast();
   }
 

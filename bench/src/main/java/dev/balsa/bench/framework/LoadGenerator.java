@@ -57,6 +57,30 @@ public final class LoadGenerator implements AutoCloseable {
   }
 
   /**
+   * Runs a {@link #closedLoop}, and measures it from the first request to the last response. This
+   * suits a duration in which only a few requests complete.
+   *
+   * @throws IOException if a request fails
+   */
+  public static Measurement run(
+      int clients,
+      IntFunction<CompletableFuture<?>> request,
+      Duration duration,
+      List<ProcessHandle> processes)
+      throws IOException, InterruptedException {
+    try (LoadGenerator load = new LoadGenerator(clients, request)) {
+      double cpuBefore = ProcessUsage.cpuSeconds(processes);
+      long start = System.nanoTime();
+      IntStream.range(0, clients).forEach(load::sendNext);
+      Thread.sleep(duration);
+      load.requireSuccess();
+      double seconds = (System.nanoTime() - start) / 1e9;
+      double cpuSeconds = ProcessUsage.cpuSeconds(processes) - cpuBefore;
+      return new Measurement(load.latencyNanos.getIntervalHistogram(), seconds, cpuSeconds);
+    }
+  }
+
+  /**
    * Starts sending requests at a fixed rate. Latency is measured from the time at which a request
    * was due, so a stall counts against every request that it delays.
    *

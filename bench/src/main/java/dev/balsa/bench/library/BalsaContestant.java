@@ -2,6 +2,7 @@ package dev.balsa.bench.library;
 
 import dev.balsa.bench.framework.MapStateMachine;
 import dev.balsa.bench.framework.MemberConfig;
+import dev.balsa.bench.framework.TemporaryCertificates;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.RoleName;
@@ -48,7 +49,7 @@ record BalsaContestant(
                 config,
                 certificates == null
                     ? new Security.LoopbackOnly()
-                    : certificates.issue(config.id()),
+                    : new Security.Tls(certificates.issue(config.id())),
                 new MapStateMachine(snapshots)));
   }
 

@@ -1,6 +1,5 @@
-package dev.balsa.bench.library;
+package dev.balsa.bench.framework;
 
-import dev.balsa.net.Security;
 import dev.balsa.net.tls.CertificateNames;
 import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.net.tls.TlsFiles;
@@ -12,11 +11,12 @@ import java.time.Instant;
 import java.util.List;
 
 /** Certificate files for a temporary cluster. */
-record TemporaryCertificates(Path directory, SelfSignedCa ca) {
+public record TemporaryCertificates(Path directory, SelfSignedCa ca) {
   /** The name of the cluster. */
-  static final String CLUSTER = "bench";
+  public static final String CLUSTER = "bench";
 
-  static TemporaryCertificates create(Path directory) throws IOException {
+  /** Creates a CA, and writes its certificate to the directory. */
+  public static TemporaryCertificates create(Path directory) throws IOException {
     Files.createDirectories(directory);
     Instant now = Instant.now();
     SelfSignedCa ca =
@@ -25,15 +25,14 @@ record TemporaryCertificates(Path directory, SelfSignedCa ca) {
     return new TemporaryCertificates(directory, ca);
   }
 
-  /** Issues a certificate to a member, and returns its TLS settings. */
-  Security issue(long member) throws IOException {
+  /** Issues a certificate to a member, and returns its files. */
+  public TlsFiles issue(long member) throws IOException {
     String name = "member-" + member;
     ca.issue(name, CertificateNames.member(CLUSTER, member), List.of("127.0.0.1", "localhost"))
         .write(directory, name);
-    return new Security.Tls(
-        TlsFiles.of(
-            directory.resolve(name + ".crt"),
-            directory.resolve(name + ".key"),
-            directory.resolve("ca.crt")));
+    return TlsFiles.of(
+        directory.resolve(name + ".crt"),
+        directory.resolve(name + ".key"),
+        directory.resolve("ca.crt"));
   }
 }
