@@ -101,7 +101,7 @@ final class KubernetesLoad {
   }
 
   /** Replaces a random object, or reads it if another writer has replaced it first. */
-  CompletableFuture<?> update(EtcdClient client) {
+  private CompletableFuture<?> update(EtcdClient client) {
     int number = ThreadLocalRandom.current().nextInt(OBJECTS);
     ByteString key = KEYS.get(number);
     TxnRequest.Builder txn = TxnRequest.newBuilder();

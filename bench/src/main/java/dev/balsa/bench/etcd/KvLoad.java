@@ -88,7 +88,7 @@ final class KvLoad {
     }
   }
 
-  static LoadGenerator start(BenchClients connections, long leader, int clients, Request request) {
+  private static LoadGenerator start(BenchClients connections, long leader, int clients, Request request) {
     List<EtcdClient> pool =
         Stream.generate(() -> connections.open(leader))
             .limit(Math.min(clients, MAX_CONNECTIONS))

@@ -5,7 +5,6 @@ import dev.balsa.faults.MemberCommand;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The options that name the executables of the servers. */
@@ -33,8 +32,7 @@ final class Programs {
       paramLabel = "'PROGRAM [OPTION...]'",
       description =
           "Path to the balsa executable (default: the release archive, built from this checkout),"
-              + " optionally followed by JVM options and server flags. 'bin/bench etcd' compares"
-              + " several if this option is repeated.")
+              + " optionally followed by JVM options and server flags. Repeat it to compare several.")
   private List<String> balsas =
       List.of(Benchmark.CHECKOUT.resolve("target/bench-release/balsa").toString());
 
@@ -42,11 +40,11 @@ final class Programs {
   List<Server> servers(boolean withEtcd) {
     List<Server> servers = new ArrayList<>();
     if (withEtcd) {
-      servers.add(new Server(ETCD, etcd(List.of())));
+      servers.add(new Server(ETCD, MemberCommand.etcd(List.of(etcd), FLAGS.toArray(String[]::new))));
     }
     for (int i = 0; i < balsas.size(); i++) {
       String name = balsas.size() == 1 ? "Balsa" : "Balsa " + (i + 1);
-      servers.add(new Server(name, balsa(i, List.of())));
+      servers.add(new Server(name, balsa(balsas.get(i))));
     }
     return servers;
   }
@@ -56,30 +54,17 @@ final class Programs {
     return Path.of(etcd).resolveSibling("etcdctl").toString();
   }
 
-  /** Returns the command of an etcd member with additional flags. */
-  MemberCommand etcd(List<String> flags) {
-    return command(List.of(etcd), flags);
-  }
-
-  /** Returns the command of a member for the {@code --balsa} option with the given index. */
-  MemberCommand balsa(int index, List<String> flags, String... javaOptions) {
-    List<String> words = List.of(balsas.get(index).split(" +(?=-)", -1));
-    List<String> allFlags = new ArrayList<>(flags);
-    List<String> allOptions = new ArrayList<>(List.of(javaOptions));
+  /** Returns the command of a member for a {@code --balsa} option. BALSA_JAVA_OPTS overrides its JVM options. */
+  private static MemberCommand balsa(String option) {
+    List<String> words = List.of(option.split(" +(?=-)", -1));
+    List<String> flags = new ArrayList<>(FLAGS);
+    List<String> javaOptions = new ArrayList<>();
     for (String word : words.subList(1, words.size())) {
-      (word.startsWith("--") ? allFlags : allOptions).add(word);
+      (word.startsWith("--") ? flags : javaOptions).add(word);
     }
-    return command(List.of(words.getFirst(), "etcd"), allFlags, allOptions.toArray(String[]::new));
-  }
-
-  /**
-   * Returns the command of a member that the given words start. BALSA_JAVA_OPTS overrides the given
-   * JVM options.
-   */
-  static MemberCommand command(List<String> program, List<String> flags, String... javaOptions) {
     return MemberCommand.etcd(
-        program,
-        Stream.concat(FLAGS.stream(), flags.stream()).toList(),
+        List.of(words.getFirst(), "etcd"),
+        flags,
         (process, _) ->
             process
                 .environment()

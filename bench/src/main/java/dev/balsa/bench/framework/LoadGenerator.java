@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -178,16 +177,6 @@ public final class LoadGenerator implements AutoCloseable {
     return failed.sum();
   }
 
-  /** Describes the requests that have failed, or returns empty if none has. */
-  public Optional<String> failures() {
-    long count = failed.sum();
-    return count == 0
-        ? Optional.empty()
-        : Optional.of(
-            "%d of %d requests failed, the first with %s"
-                .formatted(count, count + succeeded(), firstFailure.get()));
-  }
-
   /**
    * Stops the load and checks that every request succeeded.
    *
@@ -195,9 +184,11 @@ public final class LoadGenerator implements AutoCloseable {
    */
   public void requireSuccess() throws IOException {
     close();
-    Optional<String> failures = failures();
-    if (failures.isPresent()) {
-      throw new IOException("the results are invalid: " + failures.get(), firstFailure.get());
+    if (failed() > 0) {
+      throw new IOException(
+          "the results are invalid: %d of %d requests failed, the first with %s"
+              .formatted(failed(), failed() + succeeded(), firstFailure.get()),
+          firstFailure.get());
     }
   }
 

@@ -1,13 +1,11 @@
 package dev.balsa.bench.framework;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 
-/** Reads how much CPU time, memory, file descriptors and disk space processes use. */
+/** Reads how much CPU time and memory processes use. */
 public final class ProcessUsage {
   private ProcessUsage() {}
 
@@ -30,23 +28,6 @@ public final class ProcessUsage {
    */
   public static double anonymousMebibytes(ProcessHandle process) throws IOException {
     return mebibytes(process, "status", "RssAnon:") + mebibytes(process, "status", "RssShmem:");
-  }
-
-  /** Returns the number of open file descriptors, or NaN on systems other than Linux. */
-  public static double descriptors(ProcessHandle process) {
-    String[] names = new File("/proc/" + process.pid() + "/fd").list();
-    return names == null ? Double.NaN : names.length;
-  }
-
-  /**
-   * Returns the size of a file or directory tree in bytes. Unlike {@link Files#walk}, this
-   * tolerates files that a running member deletes.
-   */
-  public static long diskBytes(File file) {
-    File[] children = file.listFiles();
-    return children == null
-        ? file.length()
-        : Arrays.stream(children).mapToLong(ProcessUsage::diskBytes).sum();
   }
 
   private static double mebibytes(ProcessHandle process, String file, String label)
