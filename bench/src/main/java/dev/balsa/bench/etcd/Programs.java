@@ -40,7 +40,8 @@ final class Programs {
   List<Server> servers(boolean withEtcd) {
     List<Server> servers = new ArrayList<>();
     if (withEtcd) {
-      servers.add(new Server(ETCD, MemberCommand.etcd(List.of(etcd), FLAGS.toArray(String[]::new))));
+      servers.add(
+          new Server(ETCD, MemberCommand.etcd(List.of(etcd), FLAGS.toArray(String[]::new))));
     }
     for (int i = 0; i < balsas.size(); i++) {
       String name = balsas.size() == 1 ? "Balsa" : "Balsa " + (i + 1);
@@ -54,7 +55,10 @@ final class Programs {
     return Path.of(etcd).resolveSibling("etcdctl").toString();
   }
 
-  /** Returns the command of a member for a {@code --balsa} option. BALSA_JAVA_OPTS overrides its JVM options. */
+  /**
+   * Returns the command of a member for a {@code --balsa} option. BALSA_JAVA_OPTS overrides its JVM
+   * options.
+   */
   private static MemberCommand balsa(String option) {
     List<String> words = List.of(option.split(" +(?=-)", -1));
     List<String> flags = new ArrayList<>(FLAGS);

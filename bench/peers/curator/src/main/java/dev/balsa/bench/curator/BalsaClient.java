@@ -1,27 +1,130 @@
 package dev.balsa.bench.curator;
 
 import dev.balsa.Balsa;
+import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedCounter;
+import dev.balsa.recipes.DistributedLatch;
 import dev.balsa.recipes.DistributedLock;
+import dev.balsa.recipes.LeaderElection;
+import dev.balsa.recipes.MapChange;
+import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.function.IntConsumer;
 
 /** An embedded member or a client of Balsa. */
 record BalsaClient(Balsa balsa) implements Client {
+  private static final String KEY = "key";
+
   @Override
-  public Callable<?> locked(String name, Runnable action) {
-    DistributedLock lock = balsa.lock(name);
-    return () -> {
-      try (var _ = lock.acquire()) {
-        action.run();
+  public Callable<Task> claim(Claim claim, String name) {
+    return switch (claim) {
+      case LOCK -> acquire(balsa.lock(name));
+      case READ_LOCK -> acquire(balsa.readWriteLock(name).readLock());
+      case WRITE_LOCK -> acquire(balsa.readWriteLock(name).writeLock());
+      case PERMIT -> {
+        var semaphore = balsa.semaphore(name, PERMITS);
+        yield () -> semaphore.acquire(1)::close;
       }
-      return name;
+      case LEADERSHIP ->
+          () -> {
+            LeaderElection election = balsa.election(name).campaign();
+            election.waitUntilLeader();
+            return election::close;
+          };
+      case REGISTRATION -> () -> balsa.map(name, Integer.class).register(KEY, 1)::close;
     };
+  }
+
+  private static Callable<Task> acquire(DistributedLock lock) {
+    return () -> lock.acquire()::close;
   }
 
   @Override
   public Callable<Long> increment(String name) {
     DistributedCounter counter = balsa.counter(name);
     return () -> counter.addAndGet(1);
+  }
+
+  @Override
+  public Sender sender(Medium medium, String name, Scope scope) {
+    return switch (medium) {
+      case VALUE -> balsa.value(name, Integer.class)::set;
+      case MAP -> {
+        var map = balsa.map(name, Integer.class);
+        yield number -> map.put(KEY, number);
+      }
+      case QUEUE, ACKNOWLEDGED_QUEUE -> balsa.queue(name, Integer.class)::put;
+      case DELAY_QUEUE -> {
+        var queue = balsa.queue(name, Integer.class);
+        yield number -> queue.put(number, Duration.ofMillis(DELAY_MILLIS));
+      }
+    };
+  }
+
+  @Override
+  public void receive(Medium medium, String name, IntConsumer listener, Scope scope) {
+    switch (medium) {
+      case VALUE ->
+          scope.add(
+              balsa.value(name, Integer.class).follow(value -> value.ifPresent(listener::accept))
+                  ::close);
+      case MAP -> {
+        var subscription =
+            balsa
+                .map(name, Integer.class)
+                .listen(change -> {
+                  if (change instanceof MapChange.Put<String, Integer> put) {
+                    listener.accept(put.value());
+                  }
+                });
+        scope.add(subscription::close);
+      }
+      case QUEUE, DELAY_QUEUE -> {
+        Callable<Integer> take = take(name);
+        scope.loop(() -> listener.accept(take.call()));
+      }
+      case ACKNOWLEDGED_QUEUE -> {
+        var queue = balsa.queue(name, Integer.class);
+        scope.loop(() -> {
+          try (Delivery<Integer> delivery = queue.receive()) {
+            listener.accept(delivery.value());
+            delivery.done();
+          }
+        });
+      }
+    }
+  }
+
+  @Override
+  public Callable<Integer> take(String name) {
+    return balsa.queue(name, Integer.class)::take;
+  }
+
+  @Override
+  public Callable<Integer> cachedRead(String name, Scope scope) {
+    var cache = balsa.map(name, Integer.class).near(Duration.ofSeconds(1));
+    scope.add(cache::close);
+    return () -> cache.get(KEY);
+  }
+
+  @Override
+  public Task closeLatch(String name) {
+    DistributedLatch latch = balsa.latch(name, 1);
+    latch.reset(1);
+    return latch::countDown;
+  }
+
+  @Override
+  public void awaitLatch(String name) throws InterruptedException {
+    balsa.latch(name, 1).await();
+  }
+
+  @Override
+  public void passBarrier(String name, int parties, Runnable inside) throws InterruptedException {
+    var barrier = balsa.barrier(name, parties);
+    barrier.await();
+    inside.run();
+    barrier.await();
   }
 
   @Override

@@ -6,8 +6,11 @@ import dev.balsa.bench.framework.Row;
 import dev.balsa.bench.framework.Samples;
 import dev.balsa.core.Check;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import org.apache.curator.framework.recipes.queue.DistributedQueue;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -16,10 +19,10 @@ import picocli.CommandLine.Option;
     name = "bin/bench curator",
     sortOptions = false,
     description = {
-      "Compares Balsa's lock and counter with those of Curator on ZooKeeper.",
-      "Each system has three servers that sync every write, and three clients whose threads contend"
-          + " for one lock or one counter. The table shows the median results and the median"
-          + " per-round ratios. Takes about five minutes. Use an otherwise idle machine."
+      "Compares Balsa's recipes with those of Curator on ZooKeeper.",
+      "Each system has three servers that sync every write, and three clients whose threads share"
+          + " one lock, queue or other recipe. The table shows the median results and the median"
+          + " per-round ratios. Takes about six minutes. Use an otherwise idle machine."
     })
 public final class CuratorBench extends Benchmark {
   @Option(
@@ -30,17 +33,35 @@ public final class CuratorBench extends Benchmark {
   @Option(
       names = "--seconds",
       description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE}).")
-  private double seconds = 2.5;
+  private double seconds = 1;
 
   @Option(
       names = "--warm-up",
       description = "Warm-up seconds for each system and workload (default: ${DEFAULT-VALUE}).")
-  private double warmUpSeconds = 12;
+  private double warmUpSeconds = 2.5;
 
   @Option(
       names = "--rounds",
       description = "Number of rounds, 1 to 100 (default: ${DEFAULT-VALUE}).")
   private int rounds = 3;
+
+  @Option(
+      names = "--workloads",
+      paramLabel = "NAME",
+      split = ",",
+      completionCandidates = Names.class,
+      description = "Recipes to measure: ${COMPLETION-CANDIDATES} (default: all).")
+  private List<String> names = Names.ALL;
+
+  /** Lists the names for the help. */
+  static final class Names implements Iterable<String> {
+    static final List<String> ALL = Workload.ALL.stream().map(Workload::name).distinct().toList();
+
+    @Override
+    public Iterator<String> iterator() {
+      return ALL.iterator();
+    }
+  }
 
   private record Series(Workload workload, Kind system, Deployment deployment, Samples rates) {}
 
@@ -52,6 +73,8 @@ public final class CuratorBench extends Benchmark {
   /** Runs the benchmark and exits. */
   public static void main(String[] args) {
     System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "error");
+    // Curator's queue logs an error whenever it is closed.
+    System.setProperty("org.slf4j.simpleLogger.log." + DistributedQueue.class.getName(), "off");
     System.getProperties()
         .putIfAbsent("java.util.logging.SimpleFormatter.format", "%1$tT.%1$tL %4$s %5$s%n");
     System.exit(commandLine(new CuratorBench()).execute(args));
@@ -64,6 +87,9 @@ public final class CuratorBench extends Benchmark {
     if (!(seconds > 0 && warmUpSeconds >= 0)) {
       throw new IllegalArgumentException("--seconds must be positive, and --warm-up not negative");
     }
+    if (!Names.ALL.containsAll(names)) {
+      throw new IllegalArgumentException("--workloads accepts " + String.join(", ", Names.ALL));
+    }
     try (var curator = new Deployment();
         var client = new Deployment();
         var embedded = new Deployment()) {
@@ -73,7 +99,8 @@ public final class CuratorBench extends Benchmark {
         deployments.get(system.ordinal()).start(system, directory.resolve(system.name()));
       }
       List<Series> all = new ArrayList<>();
-      for (Workload workload : Workload.values()) {
+      for (Workload workload :
+          Workload.ALL.stream().filter(each -> names.contains(each.name())).toList()) {
         for (Kind system : Kind.values()) {
           all.add(new Series(workload, system, deployments.get(system.ordinal()), new Samples()));
         }
@@ -89,36 +116,35 @@ public final class CuratorBench extends Benchmark {
       // Alternating the order keeps a system from always following the same other one.
       for (Series series : round % 2 == 0 ? all.reversed() : all) {
         String phase = round == 0 ? "warming up" : "round " + round + " of " + rounds;
-        progress(phase + ": " + series.system.title + ", " + series.workload.title);
-        double rate =
-            series.workload.measure(
-                series.deployment.clients(),
-                threads,
-                series.workload.name() + round,
-                ofSeconds(round > 0 ? seconds : warmUpSeconds));
-        if (round > 0) {
-          series.rates.add(round, rate);
+        progress(phase + ": " + series.system.title + ", " + series.workload.title());
+        String name = "recipe" + Workload.ALL.indexOf(series.workload) + "-" + round;
+        Duration time = ofSeconds(round > 0 ? seconds : warmUpSeconds);
+        try (var scope = new Scope()) {
+          Client listener = series.deployment.clients().getLast();
+          var turn = new Turn(clientOfEachThread(series), listener, name, time, scope);
+          double rate = series.workload.load().measure(turn);
+          if (round > 0) {
+            series.rates.add(round, rate);
+          }
         }
       }
     }
   }
 
+  private List<Client> clientOfEachThread(Series series) {
+    return series.workload.threads().of(series.deployment.clients(), threads);
+  }
+
   private Row row(Series series, List<Series> all) {
     Series curator =
         all.stream()
-            .filter(each -> each.workload == series.workload && each.system == Kind.CURATOR)
+            .filter(each -> each.workload.equals(series.workload) && each.system == Kind.CURATOR)
             .findFirst()
             .orElseThrow();
-    int allThreads =
-        switch (series.workload) {
-          case UNCONTENDED_LOCK -> 1;
-          case LOCK_OF_SINGLE_THREADS -> Deployment.SIZE;
-          case LOCK, LOCK_IN_ONE_CLIENT, COUNTER -> threads * Deployment.SIZE;
-        };
     return new Row()
-        .add("workload", "workload", series.workload.title)
+        .add("workload", "workload", series.workload.title())
         .add("system", "system", series.system.title)
-        .add("threads", "threads", allThreads)
+        .add("threads", "threads", clientOfEachThread(series).size())
         .add("perSecond", "per second", series.rates.median(), 0)
         .add("min", "min", series.rates.min(), 0)
         .add("max", "max", series.rates.max(), 0)

@@ -2,17 +2,43 @@ package dev.balsa.bench.curator;
 
 import dev.balsa.faults.LocalCluster;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.atomic.AtomicValue;
 import org.apache.curator.framework.recipes.atomic.DistributedAtomicLong;
+import org.apache.curator.framework.recipes.barriers.DistributedBarrier;
+import org.apache.curator.framework.recipes.barriers.DistributedDoubleBarrier;
+import org.apache.curator.framework.recipes.cache.CuratorCache;
+import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
+import org.apache.curator.framework.recipes.leader.LeaderLatch;
+import org.apache.curator.framework.recipes.locks.InterProcessLock;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
+import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
+import org.apache.curator.framework.recipes.nodes.PersistentNode;
+import org.apache.curator.framework.recipes.queue.DistributedDelayQueue;
+import org.apache.curator.framework.recipes.queue.DistributedQueue;
+import org.apache.curator.framework.recipes.queue.QueueBuilder;
+import org.apache.curator.framework.recipes.queue.QueueConsumer;
+import org.apache.curator.framework.recipes.queue.QueueSerializer;
+import org.apache.curator.framework.recipes.queue.SimpleDistributedQueue;
+import org.apache.curator.framework.recipes.shared.SharedCount;
+import org.apache.curator.framework.recipes.shared.SharedCountListener;
+import org.apache.curator.framework.recipes.shared.SharedCountReader;
+import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.RetryNTimes;
+import org.apache.zookeeper.CreateMode;
+import org.jspecify.annotations.Nullable;
 
 /** A Curator client of one ZooKeeper server. */
 record CuratorClient(CuratorFramework curator) implements Client {
+  private static final String KEY = "/key";
+
   static CuratorClient connect(String endpoint) throws IOException, InterruptedException {
     CuratorFramework curator =
         CuratorFrameworkFactory.builder()
@@ -29,16 +55,39 @@ record CuratorClient(CuratorFramework curator) implements Client {
   }
 
   @Override
-  public Callable<?> locked(String name, Runnable action) {
-    var lock = new InterProcessMutex(curator, "/" + name);
+  public Callable<Task> claim(Claim claim, String name) {
+    String path = "/" + name;
+    return switch (claim) {
+      case LOCK -> acquire(new InterProcessMutex(curator, path));
+      case READ_LOCK -> acquire(new InterProcessReadWriteLock(curator, path).readLock());
+      case WRITE_LOCK -> acquire(new InterProcessReadWriteLock(curator, path).writeLock());
+      case PERMIT -> {
+        var semaphore = new InterProcessSemaphoreV2(curator, path, PERMITS);
+        yield () -> semaphore.acquire()::close;
+      }
+      case LEADERSHIP ->
+          () -> {
+            var latch = new LeaderLatch(curator, path);
+            latch.start();
+            latch.await();
+            return latch::close;
+          };
+      case REGISTRATION ->
+          () -> {
+            var node = new PersistentNode(curator, CreateMode.EPHEMERAL, false, path, encode(1));
+            node.start();
+            if (!node.waitForInitialCreate(LocalCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+              throw new IOException("Curator did not create " + path);
+            }
+            return node::close;
+          };
+    };
+  }
+
+  private static Callable<Task> acquire(InterProcessLock lock) {
     return () -> {
       lock.acquire();
-      try {
-        action.run();
-      } finally {
-        lock.release();
-      }
-      return name;
+      return lock::release;
     };
   }
 
@@ -54,6 +103,163 @@ record CuratorClient(CuratorFramework curator) implements Client {
       }
       return result.postValue();
     };
+  }
+
+  @Override
+  public Sender sender(Medium medium, String name, Scope scope) throws Exception {
+    String path = "/" + name;
+    return switch (medium) {
+      case VALUE -> sharedCount(path, scope)::setCount;
+      case MAP -> {
+        curator.create().creatingParentsIfNeeded().forPath(path + KEY, encode(0));
+        yield number -> curator.setData().forPath(path + KEY, encode(number));
+      }
+      case QUEUE -> {
+        var queue = new SimpleDistributedQueue(curator, path);
+        yield number -> queue.offer(encode(number));
+      }
+      case ACKNOWLEDGED_QUEUE -> acknowledgedQueue(path, null, scope)::put;
+      case DELAY_QUEUE -> {
+        DistributedDelayQueue<Integer> queue = delayQueue(path, null, scope);
+        yield number -> queue.put(number, System.currentTimeMillis() + DELAY_MILLIS);
+      }
+    };
+  }
+
+  @Override
+  public void receive(Medium medium, String name, IntConsumer listener, Scope scope)
+      throws Exception {
+    String path = "/" + name;
+    switch (medium) {
+      case VALUE -> sharedCount(path, scope).addListener(new Listener(listener));
+      case MAP ->
+          cache(path, scope)
+              .listenable()
+              .addListener(
+                  CuratorCacheListener.builder()
+                      .forChanges((_, node) -> listener.accept(decode(node.getData())))
+                      .build());
+      case QUEUE -> {
+        Callable<Integer> take = take(name);
+        scope.loop(() -> listener.accept(take.call()));
+      }
+      case ACKNOWLEDGED_QUEUE -> acknowledgedQueue(path, new Listener(listener), scope);
+      case DELAY_QUEUE -> delayQueue(path, new Listener(listener), scope);
+    }
+  }
+
+  @Override
+  public Callable<Integer> take(String name) {
+    var queue = new SimpleDistributedQueue(curator, "/" + name);
+    return () -> decode(queue.take());
+  }
+
+  @Override
+  public Callable<Integer> cachedRead(String name, Scope scope) throws Exception {
+    CuratorCache cache = cache("/" + name, scope);
+    String key = "/" + name + KEY;
+    return () -> decode(cache.get(key).orElseThrow().getData());
+  }
+
+  @Override
+  public Task closeLatch(String name) throws Exception {
+    var barrier = new DistributedBarrier(curator, "/" + name);
+    barrier.setBarrier();
+    return barrier::removeBarrier;
+  }
+
+  @Override
+  public void awaitLatch(String name) throws Exception {
+    sync();
+    new DistributedBarrier(curator, "/" + name).waitOnBarrier();
+  }
+
+  @Override
+  public void passBarrier(String name, int parties, Runnable inside) throws Exception {
+    var barrier = new DistributedDoubleBarrier(curator, "/" + name, parties);
+    barrier.enter();
+    inside.run();
+    barrier.leave();
+  }
+
+  /** Makes later reads see what other clients have written, as Balsa's reads always do. */
+  private void sync() throws Exception {
+    curator.getZookeeperClient().getZooKeeper().sync("/", (_, _, _) -> {}, null);
+  }
+
+  private SharedCount sharedCount(String path, Scope scope) throws Exception {
+    var count = new SharedCount(curator, path, 0);
+    count.start();
+    scope.add(count);
+    return count;
+  }
+
+  private CuratorCache cache(String path, Scope scope) throws Exception {
+    sync();
+    CuratorCache cache = CuratorCache.build(curator, path);
+    var loaded = new CountDownLatch(1);
+    cache
+        .listenable()
+        .addListener(CuratorCacheListener.builder().forInitialized(loaded::countDown).build());
+    cache.start();
+    scope.add(cache);
+    loaded.await();
+    return cache;
+  }
+
+  private DistributedQueue<Integer> acknowledgedQueue(
+      String path, @Nullable Listener consumer, Scope scope) throws Exception {
+    var queue =
+        QueueBuilder.builder(curator, consumer, new Serializer(), path)
+            .lockPath(path + "-locks")
+            .buildQueue();
+    queue.start();
+    scope.add(queue);
+    return queue;
+  }
+
+  private DistributedDelayQueue<Integer> delayQueue(
+      String path, @Nullable Listener consumer, Scope scope) throws Exception {
+    var queue = QueueBuilder.builder(curator, consumer, new Serializer(), path).buildDelayQueue();
+    queue.start();
+    scope.add(queue);
+    return queue;
+  }
+
+  private static byte[] encode(int number) {
+    return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
+  }
+
+  private static int decode(byte[] bytes) {
+    return ByteBuffer.wrap(bytes).getInt();
+  }
+
+  private record Serializer() implements QueueSerializer<Integer> {
+    @Override
+    public byte[] serialize(Integer number) {
+      return encode(number);
+    }
+
+    @Override
+    public Integer deserialize(byte[] bytes) {
+      return decode(bytes);
+    }
+  }
+
+  private record Listener(IntConsumer numbers)
+      implements QueueConsumer<Integer>, SharedCountListener {
+    @Override
+    public void consumeMessage(Integer number) {
+      numbers.accept(number);
+    }
+
+    @Override
+    public void countHasChanged(SharedCountReader count, int number) {
+      numbers.accept(number);
+    }
+
+    @Override
+    public void stateChanged(CuratorFramework client, ConnectionState state) {}
   }
 
   @Override

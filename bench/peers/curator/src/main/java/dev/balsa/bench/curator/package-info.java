@@ -1,4 +1,4 @@
-/** Compares Balsa's lock and counter with those of Apache Curator on ZooKeeper. */
+/** Compares Balsa's recipes with those of Apache Curator on ZooKeeper. */
 @NullMarked
 package dev.balsa.bench.curator;
 
