@@ -13,7 +13,6 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Evaluates a {@link RangeRequest} against the pairs of one revision. */
@@ -91,12 +90,8 @@ final class RangeEvaluator {
       if (!budget.tryAddToResponse(pair.sizeBytes())) {
         return new PairList(
             size,
-            isCanceled -> {
-              Iterator<KeyValue> again = scan.apply(RequestBudget.unlimited(isCanceled));
-              return keysOnly
-                  ? Stream.generate(again::next).map(KeyValue::withoutValue).iterator()
-                  : again;
-            },
+            isCanceled -> scan.apply(RequestBudget.unlimited(isCanceled)),
+            keysOnly,
             view.store()::load);
       }
       pairs.add(pair);
@@ -119,6 +114,9 @@ final class RangeEvaluator {
 
   /** Returns the pairs that pass the request's revision filters. */
   private static Iterator<KeyValue> matching(Iterator<KeyValue> pairs, RangeRequest request) {
+    if (!isBounded(request)) {
+      return pairs;
+    }
     return new LookaheadIterator<>() {
       @Override
       protected @Nullable KeyValue advance() {
@@ -150,7 +148,7 @@ final class RangeEvaluator {
     return best;
   }
 
-  private static boolean isBounded(RangeRequest request) {
+  static boolean isBounded(RangeRequest request) {
     return request.minModRevision() != 0
         || request.maxModRevision() != 0
         || request.minCreateRevision() != 0

@@ -59,6 +59,9 @@ public final class RecentCounts {
         earlier == null
             ? pairs.count(keys, budget)
             : earlier.count - pairs.count(new KeyRange(earlier.keys.from(), keys.from()), budget);
+    if (!request.countOnly() && !RangeEvaluator.isBounded(request)) {
+      budget.expectResponse(request.limit() > 0 ? Math.min(request.limit(), count) : count);
+    }
     RangeResponse response =
         RangeEvaluator.evaluate(pairs, view.revision(), request, count, budget);
     if (response.more()

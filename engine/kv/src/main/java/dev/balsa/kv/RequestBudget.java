@@ -200,6 +200,18 @@ public final class RequestBudget {
   }
 
   /**
+   * Streams the response of a read from its first pair on, if it has too many pairs to be loaded.
+   *
+   * @throws dev.balsa.kv.table.WouldBlockException if they are then too many for this thread
+   */
+  void expectResponse(long pairs) {
+    if (pairs > loadedBytesMax / KeyValue.OVERHEAD_BYTES) {
+      BlockingGuard.check();
+      isStreamed = true;
+    }
+  }
+
+  /**
    * Counts a pair toward the response, unless it should be {@linkplain #streaming streamed}.
    *
    * @return false if the pair was not counted

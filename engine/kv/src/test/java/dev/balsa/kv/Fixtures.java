@@ -80,7 +80,7 @@ public final class Fixtures {
   public static final class Log {
     private static final int SPILL_INTERVAL = 500;
 
-    private final TableMember member;
+    final TableMember member;
     public final Store store;
     private long index;
     private int spillInterval = 1;

@@ -1,18 +1,25 @@
 package dev.balsa.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.table.BlockCache;
+import dev.balsa.kv.table.BlockingGuard;
+import dev.balsa.kv.table.TableSettings;
+import dev.balsa.log.statefiles.CorruptFileException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Tests that no array in the store occupies more heap than is charged to the quota. */
@@ -54,6 +61,50 @@ class LargePairsTest {
     restored.restore(new ByteArrayInputStream(out.toByteArray()));
     assertThat(restored.view().get(KEY)).isEqualTo(log.store.view().get(KEY));
     assertThat(restored.sizeBytes()).isEqualTo(log.store.sizeBytes());
+  }
+
+  @Test
+  void valuesOfEveryLengthAreLoadedFromTablesAndVerified() {
+    for (Bytes value : values()) {
+      Fixtures.Log writes = new Fixtures.Log(TableSettings.of(0, new BlockCache(0)));
+      TableMember member = writes.member;
+      writes.apply(PutRequest.of(KEY, value));
+      member.freeze();
+      member.spill();
+      assertThat(member.store.view().get(KEY)).isEqualTo(pair(value));
+      if (value.length() >= CHUNK) {
+        for (String name : member.files.list().names()) {
+          byte[] file = member.files.bytes(name);
+          file[file.length / 2] ^= (byte) (file.length > CHUNK ? 1 : 0);
+        }
+        assertThatThrownBy(() -> member.store.view().get(KEY))
+            .isInstanceOf(CorruptFileException.class);
+      }
+    }
+  }
+
+  @Test
+  void listWithTooManyPairsToLoadLeavesTheEventLoopUnscanned() {
+    int loadedMax = RequestBudget.LOADED_BYTES_MAX / KeyValue.OVERHEAD_BYTES;
+    for (int i = 0; i <= loadedMax; i++) {
+      log.apply(Fixtures.put("k" + i, "v"));
+    }
+    RangeRequest all = RangeRequest.prefix(KEY).withoutValues();
+    Function<RangeRequest, Optional<RangeResponse>> onLoop =
+        request ->
+            BlockingGuard.tryWithoutBlocking(() ->
+                new RecentCounts()
+                    .range(
+                        log.store.view(),
+                        request,
+                        RequestBudget.unlimited().streaming(bytes -> {})));
+    assertThat(onLoop.apply(all.withLimit(loadedMax))).isPresent();
+    assertThat(onLoop.apply(all)).isEmpty();
+
+    RequestBudget budget = RequestBudget.unlimited().streaming(bytes -> {});
+    assertThat(new RecentCounts().range(log.store.view(), all, budget).kvs())
+        .containsExactlyElementsOf(log.store.view().range(all).kvs());
+    assertThat(budget.visits()).isLessThan(loadedMax / 4);
   }
 
   @Test

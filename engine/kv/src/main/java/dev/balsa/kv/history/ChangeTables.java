@@ -2,6 +2,7 @@ package dev.balsa.kv.history;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.table.BlockCache;
 import dev.balsa.kv.table.Table;
 import dev.balsa.kv.table.TableCursor;
 import dev.balsa.kv.table.TableName;
@@ -157,7 +158,8 @@ public final class ChangeTables {
   }
 
   private KeyValue load(KeyValue pair, TableCursor entry) {
-    KeyValue loaded = pair.withValue(entry.value());
+    var reader = pair.valueLength() > BlockCache.ITEM_BYTES_MAX ? entry.valueReader() : null;
+    KeyValue loaded = reader == null ? pair.withValue(entry.value()) : pair.withLongValue(reader);
     if (loaded.valueLength() != pair.valueLength() || loaded.valueCrc() != pair.valueCrc()) {
       throw corrupt(pair, "has the wrong value");
     }

@@ -128,7 +128,7 @@ public final class KeyIndex implements Iterable<KeyValue> {
   /** Returns the pairs of a range in order. */
   public Iterator<KeyValue> iterator(KeyRange range) {
     if (!range.isSingleKey()) {
-      return new KeyIterator(this, range);
+      return tables.isEmpty() ? written.iterator(range) : new KeyIterator(this, range);
     }
     KeyValue pair = find(range.from());
     return pair == null ? Collections.emptyIterator() : List.of(pair).iterator();
@@ -137,7 +137,7 @@ public final class KeyIndex implements Iterable<KeyValue> {
   /** Returns all pairs in order. */
   @Override
   public Iterator<KeyValue> iterator() {
-    return new KeyIterator(this, KeyRange.ALL);
+    return iterator(KeyRange.ALL);
   }
 
   /** Returns an index with a pair, given the key's current pair. Needs no I/O. */

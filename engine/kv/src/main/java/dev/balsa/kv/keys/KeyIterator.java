@@ -3,7 +3,7 @@ package dev.balsa.kv.keys;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.tree.Tree;
+import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /** Iterates over a range of a {@link KeyIndex}, merging its memory and tables. Not thread-safe. */
@@ -16,9 +16,10 @@ final class KeyIterator extends LookaheadIterator<KeyValue> {
 
   private final KeyIndex index;
   private final KeyRange range;
-  private final Tree written;
-  private final int writtenEnd;
-  private int writtenRank;
+  private final Iterator<KeyValue> written;
+
+  /** The next pair in memory, or null after the last. */
+  private @Nullable KeyValue recent;
 
   /** Null after the end of the range. */
   private @Nullable MergingCursor cursor;
@@ -31,20 +32,19 @@ final class KeyIterator extends LookaheadIterator<KeyValue> {
   KeyIterator(KeyIndex index, KeyRange range) {
     this.index = index;
     this.range = range;
-    this.written = index.inMemory();
-    this.writtenRank = written.rank(range.from());
-    this.writtenEnd = writtenRank + written.count(range);
+    this.written = index.inMemory().iterator(range);
+    this.recent = written.hasNext() ? written.next() : null;
     this.cursor = range.isEmpty() ? null : cursorFrom(range.from());
   }
 
   @Override
   protected @Nullable KeyValue advance() {
-    KeyValue recent = writtenRank < writtenEnd ? written.at(writtenRank) : null;
+    KeyValue pair = recent;
     for (int skipped = 1; ; skipped++) {
       MergingCursor.Entry entry = peekEntry();
-      if (entry == null || (recent != null && recent.key().compareTo(entry.key()) <= 0)) {
-        writtenRank += recent == null ? 0 : 1;
-        return recent;
+      if (entry == null || (pair != null && pair.key().compareTo(entry.key()) <= 0)) {
+        recent = written.hasNext() ? written.next() : null;
+        return pair;
       }
       pending = null;
       if (!entry.isDeletion() && !index.isHidden(entry.key())) {

@@ -4,6 +4,8 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
 import dev.balsa.log.Crc32c;
 import java.util.Arrays;
+import java.util.function.ObjIntConsumer;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,8 +74,9 @@ public final class KeyValue {
       long lease,
       int sub) {
     this(
-        key,
-        value,
+        joined(key, value.length() <= CHUNK_BYTES ? value : Bytes.EMPTY),
+        value.length() <= CHUNK_BYTES ? NO_CHUNKS : split(value),
+        key.length(),
         value.length(),
         Crc32c.of(value),
         createRevision,
@@ -84,8 +87,9 @@ public final class KeyValue {
   }
 
   private KeyValue(
-      Bytes key,
-      Bytes value,
+      byte[] keyAndValue,
+      byte[][] chunks,
+      int keyLength,
       int valueLength,
       int valueCrc,
       long createRevision,
@@ -93,15 +97,11 @@ public final class KeyValue {
       long version,
       long lease,
       int sub) {
-    this.keyLength = key.length();
+    this.keyAndValue = keyAndValue;
+    this.chunks = chunks;
+    this.keyLength = keyLength;
     this.valueLength = valueLength;
     this.valueCrc = valueCrc;
-    int inlineBytes = value.length() <= CHUNK_BYTES ? value.length() : 0;
-    this.keyAndValue = new byte[keyLength + inlineBytes];
-    this.chunks = inlineBytes == value.length() ? NO_CHUNKS : split(value);
-    System.arraycopy(key.sharedArray(), key.sharedOffset(), keyAndValue, 0, keyLength);
-    System.arraycopy(
-        value.sharedArray(), value.sharedOffset(), keyAndValue, keyLength, inlineBytes);
     this.createRevision = createRevision;
     this.modRevision = modRevision;
     this.version = version;
@@ -109,7 +109,17 @@ public final class KeyValue {
     this.sub = sub;
   }
 
-  /** Returns a pair whose value is in a table. An empty value counts as loaded. */
+  private static byte[] joined(Bytes key, Bytes value) {
+    byte[] both = new byte[key.length() + value.length()];
+    System.arraycopy(key.sharedArray(), key.sharedOffset(), both, 0, key.length());
+    System.arraycopy(value.sharedArray(), value.sharedOffset(), both, key.length(), value.length());
+    return both;
+  }
+
+  /**
+   * Returns a pair whose value is in a table. An empty value counts as loaded. The pair shares the
+   * array of a key that fills it.
+   */
   public static KeyValue unloaded(
       Bytes key,
       int valueLength,
@@ -120,7 +130,16 @@ public final class KeyValue {
       long lease,
       int sub) {
     return new KeyValue(
-        key, Bytes.EMPTY, valueLength, valueCrc, createRevision, modRevision, version, lease, sub);
+        key.length() == key.sharedArray().length ? key.sharedArray() : key.toArray(),
+        NO_CHUNKS,
+        key.length(),
+        valueLength,
+        valueCrc,
+        createRevision,
+        modRevision,
+        version,
+        lease,
+        sub);
   }
 
   /** Returns this pair without its loaded value. Its sizes and its hash remain the same. */
@@ -139,6 +158,34 @@ public final class KeyValue {
    */
   public KeyValue withValue(Bytes value) {
     return new KeyValue(key(), value, createRevision, modRevision, version, lease, sub);
+  }
+
+  /**
+   * Returns this unloaded pair with a value of more than 32 KiB, which is read straight into its
+   * chunks. The caller must check that {@link #valueCrc} is unchanged.
+   *
+   * @param reader fills an array with the bytes of the value from the given offset on
+   */
+  public KeyValue withLongValue(ObjIntConsumer<byte[]> reader) {
+    Check.that(valueLength > CHUNK_BYTES && !hasValue(), "the value is short or loaded");
+    byte[][] read = new byte[Math.ceilDiv(valueLength, CHUNK_BYTES)][];
+    CRC32C crc = new CRC32C();
+    for (int i = 0; i < read.length; i++) {
+      read[i] = new byte[Math.min(CHUNK_BYTES, valueLength - i * CHUNK_BYTES)];
+      reader.accept(read[i], i * CHUNK_BYTES);
+      crc.update(read[i]);
+    }
+    return new KeyValue(
+        keyAndValue,
+        read,
+        keyLength,
+        valueLength,
+        (int) crc.getValue(),
+        createRevision,
+        modRevision,
+        version,
+        lease,
+        sub);
   }
 
   /**
@@ -285,7 +332,7 @@ public final class KeyValue {
   }
 
   public KeyValue withoutValue() {
-    return new KeyValue(key(), Bytes.EMPTY, createRevision, modRevision, version, lease, sub);
+    return unloaded(key(), 0, /* valueCrc= */ 0, createRevision, modRevision, version, lease, sub);
   }
 
   @Override

@@ -4,13 +4,13 @@ import dev.balsa.kv.requests.KeyValue;
 import java.util.AbstractList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * The pairs of a large response. The list holds none of them: each iteration reads them from the
@@ -23,20 +23,24 @@ public final class PairList extends AbstractList<KeyValue> {
 
   private final int size;
   private final Function<BooleanSupplier, Iterator<KeyValue>> scan;
+  private final boolean keysOnly;
   private final UnaryOperator<KeyValue> loader;
 
   /**
    * Creates a list.
    *
    * @param scan implements {@link #scan}, except that it may continue after {@code size} pairs
+   * @param keysOnly whether the pairs of the list have empty values
    * @param loader implements {@link #load}
    */
   public PairList(
       int size,
       Function<BooleanSupplier, Iterator<KeyValue>> scan,
+      boolean keysOnly,
       UnaryOperator<KeyValue> loader) {
     this.size = size;
     this.scan = scan;
+    this.keysOnly = keysOnly;
     this.loader = loader;
   }
 
@@ -49,38 +53,58 @@ public final class PairList extends AbstractList<KeyValue> {
    * Returns the pairs of any response's list without loading their values, which suffices to
    * compute their sizes.
    *
-   * @param isCanceled polled during a long scan; if it returns true, the stream throws {@link
+   * @param isCanceled polled during a long scan; if it returns true, the iterator throws {@link
    *     java.util.concurrent.CancellationException}
    */
-  public static Stream<KeyValue> scan(List<KeyValue> pairs, BooleanSupplier isCanceled) {
-    if (pairs instanceof PairList list) {
-      Iterator<KeyValue> iterator = list.scan.apply(isCanceled);
-      return IntStream.range(0, list.size).mapToObj(index -> iterator.next());
-    }
-    return pairs.stream();
+  public static Iterator<KeyValue> scan(List<KeyValue> pairs, BooleanSupplier isCanceled) {
+    return iterator(pairs, isCanceled, pair -> pair);
   }
 
-  /** Like {@link #scan}, but loads each value when the stream reaches it. */
-  public static Stream<KeyValue> load(List<KeyValue> pairs, BooleanSupplier isCanceled) {
-    return pairs instanceof PairList list
-        ? scan(list, isCanceled).map(list.loader)
-        : pairs.stream();
+  /** Like {@link #scan}, but loads and converts each pair when the iterator reaches it. */
+  public static <T> Iterator<T> load(
+      List<KeyValue> pairs, BooleanSupplier isCanceled, Function<KeyValue, T> convert) {
+    return iterator(
+        pairs, isCanceled, pairs instanceof PairList list ? list.loader.andThen(convert) : convert);
+  }
+
+  private static <T> Iterator<T> iterator(
+      List<KeyValue> pairs, BooleanSupplier isCanceled, Function<KeyValue, T> convert) {
+    Iterator<KeyValue> rest =
+        pairs instanceof PairList list ? list.scan.apply(isCanceled) : pairs.iterator();
+    boolean keysOnly = pairs instanceof PairList list && list.keysOnly;
+    return new Iterator<>() {
+      private int left = pairs.size();
+
+      @Override
+      public boolean hasNext() {
+        return left > 0;
+      }
+
+      @Override
+      public T next() {
+        if (left == 0) {
+          throw new NoSuchElementException();
+        }
+        left--;
+        return convert.apply(keysOnly ? rest.next().withoutValue() : rest.next());
+      }
+    };
   }
 
   @Override
   public Iterator<KeyValue> iterator() {
-    return load(this, () -> false).iterator();
+    return load(this, () -> false, pair -> pair);
   }
 
   @Override
   public Spliterator<KeyValue> spliterator() {
-    return load(this, () -> false).spliterator();
+    return Spliterators.spliterator(this, Spliterator.ORDERED);
   }
 
   @Override
   public KeyValue get(int index) {
     Objects.checkIndex(index, size);
-    Iterator<KeyValue> pairs = scan.apply(() -> false);
+    Iterator<KeyValue> pairs = scan(this, () -> false);
     for (int i = 0; i < index; i++) {
       pairs.next();
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BlockCache {
   /** The size of the largest block or value that is cached. */
-  static final int ITEM_BYTES_MAX = 64 << 10;
+  public static final int ITEM_BYTES_MAX = 64 << 10;
 
   private static final int ITEM_OVERHEAD_BYTES = 64;
   private static final int BYTES_PER_SLOT = 1024;
@@ -19,7 +19,8 @@ public final class BlockCache {
 
   private static final class Item {
     final long table;
-    final Pointer pointer;
+    final long offset;
+    final int crc;
     final byte[] bytes;
 
     /** Accessed without synchronization: a lost update only changes which item is evicted. */
@@ -27,8 +28,17 @@ public final class BlockCache {
 
     Item(long table, Pointer pointer, byte[] bytes) {
       this.table = table;
-      this.pointer = pointer;
+      this.offset = pointer.offset();
+      this.crc = pointer.crc();
       this.bytes = bytes;
+    }
+
+    /** A reference to the pointer would cost each lookup another miss of the processor's cache. */
+    boolean isAt(long otherTable, Pointer pointer) {
+      return table == otherTable
+          && offset == pointer.offset()
+          && crc == pointer.crc()
+          && bytes.length == pointer.length();
     }
   }
 
@@ -71,7 +81,7 @@ public final class BlockCache {
     int set = set(table, pointer);
     for (int slot = set; slot < set + WAYS; slot++) {
       Item item = slots.get(slot);
-      if (item != null && item.table == table && item.pointer.equals(pointer)) {
+      if (item != null && item.isAt(table, pointer)) {
         item.referenced = true;
         hits.increment();
         return item.bytes;

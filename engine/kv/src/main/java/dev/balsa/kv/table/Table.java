@@ -219,8 +219,13 @@ public final class Table {
   private byte[] readFile(long offset, int length) {
     BlockingGuard.check();
     byte[] bytes = new byte[length];
-    files.read(fileName, offset, ByteBuffer.wrap(bytes));
+    readFile(offset, bytes);
     return bytes;
+  }
+
+  void readFile(long offset, byte[] into) {
+    BlockingGuard.check();
+    files.read(fileName, offset, ByteBuffer.wrap(into));
   }
 
   @Override

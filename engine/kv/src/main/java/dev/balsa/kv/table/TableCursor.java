@@ -3,6 +3,8 @@ package dev.balsa.kv.table;
 import dev.balsa.core.ByteReader;
 import dev.balsa.core.Bytes;
 import java.util.function.IntPredicate;
+import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A position in a {@link Table}: an entry, or the end. The methods that describe an entry must not
@@ -63,6 +65,17 @@ public final class TableCursor {
     ByteReader body = blocks[0].body(indexes[0]);
     body.bytes("payload");
     return body.bool("is separate") ? Bytes.wrap(read(Pointer.read(body))) : body.rest();
+  }
+
+  /**
+   * Returns a reader that fills an array from an offset within the entry's value, or null if the
+   * value is in its block. The reader bypasses the cache, and the caller must verify the bytes.
+   */
+  public @Nullable ObjIntConsumer<byte[]> valueReader() {
+    ByteReader body = blocks[0].body(indexes[0]);
+    body.bytes("payload");
+    Pointer value = body.bool("is separate") ? Pointer.read(body) : null;
+    return value == null ? null : (into, offset) -> table.readFile(value.offset() + offset, into);
   }
 
   /** Returns the number of entries before the cursor. */

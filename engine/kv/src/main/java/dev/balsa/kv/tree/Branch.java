@@ -82,14 +82,14 @@ final class Branch extends Node {
   }
 
   @Override
-  KeyValue at(int rank) {
+  List<KeyValue> leafFrom(int rank) {
     int left = rank;
     int child = 0;
     while (left >= children[child].size()) {
       left -= children[child].size();
       child++;
     }
-    return children[child].at(left);
+    return children[child].leafFrom(left);
   }
 
   @Override
@@ -116,7 +116,7 @@ final class Branch extends Node {
       return replaced(at, child);
     }
     Bytes[] keys = separators.clone();
-    keys[at - 1] = child.at(0).copyOfKey();
+    keys[at - 1] = child.leafFrom(0).getFirst().copyOfKey();
     return new Branch(keys, Heads.of(keys.length, i -> keys[i]), children, size)
         .replaced(at, child);
   }

@@ -3,6 +3,7 @@ package dev.balsa.kv.tree;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyValue;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -56,8 +57,8 @@ final class Leaf extends Node {
   }
 
   @Override
-  KeyValue at(int rank) {
-    return pairs[rank];
+  List<KeyValue> leafFrom(int rank) {
+    return Arrays.asList(pairs).subList(rank, pairs.length);
   }
 
   @Override

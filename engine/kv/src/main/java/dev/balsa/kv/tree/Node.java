@@ -2,6 +2,7 @@ package dev.balsa.kv.tree;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyValue;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +28,8 @@ abstract sealed class Node permits Leaf, Branch {
   /** Returns the number of keys in this subtree that are less than {@code key}. */
   abstract int rank(Bytes key);
 
-  /** Returns the pair at the given zero-based rank. */
-  abstract KeyValue at(int rank);
+  /** Returns the pairs from the given zero-based rank to the end of their leaf. */
+  abstract List<KeyValue> leafFrom(int rank);
 
   /**
    * Visits pairs in order until the visitor returns false or the range ends, and returns whether

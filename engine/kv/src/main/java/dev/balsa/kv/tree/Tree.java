@@ -4,7 +4,9 @@ import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +66,35 @@ public final class Tree {
 
   /** Returns the pair at a zero-based rank below {@link #size}. */
   public KeyValue at(int rank) {
-    return root.at(rank);
+    return root.leafFrom(rank).getFirst();
+  }
+
+  /** Returns the pairs of a range in order. */
+  public Iterator<KeyValue> iterator(KeyRange range) {
+    return new Iterator<>() {
+      private int rank = rank(range.from());
+      private final int end = rank + count(range);
+      private List<KeyValue> leaf = List.of();
+      private int index;
+
+      @Override
+      public boolean hasNext() {
+        return rank < end;
+      }
+
+      @Override
+      public KeyValue next() {
+        if (rank == end) {
+          throw new NoSuchElementException();
+        }
+        if (index == leaf.size()) {
+          leaf = root.leafFrom(rank);
+          index = 0;
+        }
+        rank++;
+        return leaf.get(index++);
+      }
+    };
   }
 
   /**

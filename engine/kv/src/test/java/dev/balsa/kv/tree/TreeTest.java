@@ -149,7 +149,7 @@ public class TreeTest {
     if (!(node instanceof Branch branch)) {
       Bytes before = null;
       for (int i = 0; i < node.size(); i++) {
-        Bytes key = node.at(i).key();
+        Bytes key = node.leafFrom(i).getFirst().key();
         assertThat(before == null || before.compareTo(key) < 0).isTrue();
         assertThat(from == null || from.compareTo(key) <= 0).isTrue();
         assertThat(to == null || key.compareTo(to) < 0).isTrue();

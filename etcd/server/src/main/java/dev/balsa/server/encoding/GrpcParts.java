@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
-import com.google.protobuf.WireFormat;
 import java.nio.ByteBuffer;
 
 /** Splits a message into the parts of a length-prefixed gRPC message. Values are not copied. */
@@ -37,6 +36,7 @@ final class GrpcParts {
 
   private static Part value(FieldDescriptor field, Object value) {
     return switch (value) {
+      case LazyMessage.Element element -> new Direct(field, element);
       case LazyMessage lazy -> Part.of(prefix(field, lazy.sizeBytes()), body(lazy));
       case Message message -> value(field, LazyMessage.of(message));
       case String text -> value(field, ByteString.copyFromUtf8(text));
@@ -47,20 +47,29 @@ final class GrpcParts {
 
   private static Part prefix(FieldDescriptor field, long length) {
     ByteBuffer prefix = ByteBuffer.allocate(PREFIX_BYTES_MAX);
-    putVarint(prefix, ((long) field.getNumber() << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED);
-    putVarint(prefix, length);
+    WireFields.putPrefix(prefix, field.getNumber(), length);
     return data(prefix);
-  }
-
-  private static void putVarint(ByteBuffer out, long value) {
-    long rest = value;
-    for (; rest >= 0x80; rest >>>= 7) {
-      out.put((byte) (rest | 0x80));
-    }
-    out.put((byte) rest);
   }
 
   private static Part data(ByteBuffer written) {
     return new Part.Data(UnsafeByteOperations.unsafeWrap(written.flip()));
+  }
+
+  /** An element that is written straight into the output, if that has room for all of it. */
+  record Direct(FieldDescriptor field, LazyMessage.Element element) implements Part {
+    boolean tryWrite(ByteBuffer out) {
+      long length = element.sizeBytes();
+      if (PREFIX_BYTES_MAX + length > out.remaining()) {
+        return false;
+      }
+      WireFields.putPrefix(out, field.getNumber(), length);
+      element.writeTo(out);
+      return true;
+    }
+
+    /** Returns the same bytes as parts that can span buffers. */
+    Part split() {
+      return value(field, element.message());
+    }
   }
 }

@@ -63,6 +63,7 @@ public final class JsonParts {
 
   private static Part value(Object value) {
     return switch (value) {
+      case LazyMessage.Element direct -> value(direct.message());
       case LazyMessage lazy -> of(lazy);
       case Message message -> of(LazyMessage.of(message));
       case ByteString bytes -> Part.of(text("\""), base64(bytes), text("\""));

@@ -5,6 +5,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.balsa.core.Check;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -58,8 +59,8 @@ public final class LazyMessage {
    *
    * @param others the other fields
    * @param number the number of the lazy field, below 16
-   * @param elements creates each {@link Message} or {@link ByteString} of the field; it is iterated
-   *     over more than once, from any thread
+   * @param elements creates each {@link Message}, {@link Element} or {@link ByteString} of the
+   *     field; it is iterated over more than once, from any thread
    * @param sourceBytes the memory from which the elements are created, except that of a view
    */
   public static LazyMessage of(
@@ -110,9 +111,11 @@ public final class LazyMessage {
   }
 
   private static long sizeBytes(Object element) {
-    return element instanceof Message message
-        ? message.getSerializedSize()
-        : ((ByteString) element).size();
+    return switch (element) {
+      case Element direct -> direct.sizeBytes();
+      case Message message -> message.getSerializedSize();
+      default -> ((ByteString) element).size();
+    };
   }
 
   /** Returns the size in protobuf's wire format. */
@@ -132,7 +135,12 @@ public final class LazyMessage {
     }
     Message.Builder whole = others.toBuilder();
     for (Object element : elements) {
-      Object value = element instanceof LazyMessage lazy ? lazy.build() : element;
+      Object value =
+          switch (element) {
+            case Element direct -> direct.message();
+            case LazyMessage lazy -> lazy.build();
+            default -> element;
+          };
       if (field.isRepeated()) {
         whole.addRepeatedField(field, value);
       } else {
@@ -179,6 +187,18 @@ public final class LazyMessage {
 
   /** Distinguishes the elements from a {@link ByteString}, which is also iterable. */
   private record Elements(Iterable<?> values) {}
+
+  /** An element that can be written in protobuf's wire format without creating its message. */
+  public interface Element {
+    /** Returns the element as a message. */
+    Message message();
+
+    /** Returns the serialized size of {@link #message}. */
+    long sizeBytes();
+
+    /** Writes the serialized {@link #message} to a buffer that has room for it. */
+    void writeTo(ByteBuffer out);
+  }
 
   /** Formats the values of one field. */
   interface FieldFormat {

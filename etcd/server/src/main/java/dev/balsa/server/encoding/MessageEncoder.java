@@ -47,7 +47,7 @@ public final class MessageEncoder {
    * @return whether all messages have been written
    */
   public boolean fill(ByteBuffer out) {
-    while (advance()) {
+    while (advance(out)) {
       int length = Math.min(unwritten.size(), out.remaining());
       if (length == 0) {
         return false;
@@ -58,17 +58,19 @@ public final class MessageEncoder {
     return true;
   }
 
-  /** Finds the next bytes, and returns whether there are any. */
-  private boolean advance() {
+  /**
+   * Writes the elements that fit, finds the next other bytes, and returns whether there are any.
+   */
+  private boolean advance(ByteBuffer out) {
     while (unwritten.isEmpty()) {
       Iterator<Part> parts = path.peek();
       if (parts == null) {
         if (!messages.hasNext()) {
           return false;
         }
-        enter(format.apply(messages.next()));
+        enter(format.apply(messages.next()), out);
       } else if (parts.hasNext()) {
-        enter(parts.next());
+        enter(parts.next(), out);
       } else {
         path.pop();
       }
@@ -76,10 +78,15 @@ public final class MessageEncoder {
     return true;
   }
 
-  private void enter(Part part) {
+  private void enter(Part part, ByteBuffer out) {
     switch (part) {
       case Part.Data data -> unwritten = data.bytes();
       case Part.Sequence sequence -> path.push(sequence.parts());
+      case GrpcParts.Direct direct -> {
+        if (!direct.tryWrite(out)) {
+          enter(direct.split(), out);
+        }
+      }
     }
   }
 }

@@ -4,10 +4,9 @@ import com.google.protobuf.ByteString;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.StreamSupport;
 
 /** A part of an encoded message. The parts form a tree that is created as it is traversed. */
-sealed interface Part {
+sealed interface Part permits Part.Data, Part.Sequence, GrpcParts.Direct {
   /** Messages up to this size are encoded in one step; larger ones are split into their fields. */
   int WHOLE_BYTES_MAX = 16 << 10;
 
@@ -27,7 +26,18 @@ sealed interface Part {
 
   /** Returns the concatenation of a part for each value, which is created when it is reached. */
   static Part of(Iterable<?> values, Function<Object, Part> format) {
+    Iterator<?> rest = values.iterator();
     return new Sequence(
-        StreamSupport.stream(values.spliterator(), false).<Part>map(format).iterator());
+        new Iterator<>() {
+          @Override
+          public boolean hasNext() {
+            return rest.hasNext();
+          }
+
+          @Override
+          public Part next() {
+            return format.apply(rest.next());
+          }
+        });
   }
 }

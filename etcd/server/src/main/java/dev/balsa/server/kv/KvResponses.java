@@ -21,7 +21,7 @@ import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
-import dev.balsa.server.rpc.Protos;
+import dev.balsa.server.rpc.EncodedPair;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
@@ -77,18 +77,18 @@ final class KvResponses {
     }
     long earlierBytes = pairsBytes;
     long earlierHeldBytes = heldBytesMax;
-    PairList.scan(pairs, isCanceled).forEach(this::count);
+    PairList.scan(pairs, isCanceled).forEachRemaining(this::count);
     return LazyMessage.of(
         others,
         field,
-        () -> PairList.load(pairs, isCanceled).<Object>map(Protos::pair).iterator(),
+        () -> PairList.load(pairs, isCanceled, EncodedPair::new),
         pairsBytes - earlierBytes,
         // The encoder scans one list at a time, and holds one loaded value.
         heldBytesMax - earlierHeldBytes);
   }
 
   private void count(KeyValue pair) {
-    pairsBytes += LazyMessage.elementBytes(Protos.sizeBytes(pair));
+    pairsBytes += LazyMessage.elementBytes(new EncodedPair(pair).sizeBytes());
     long heldBytes =
         (pair.hasValue() ? 0 : pair.valueLength())
             + (long) PairList.HELD_KEYS * pair.key().length();

@@ -12,7 +12,7 @@ import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
 import dev.balsa.server.rpc.Call;
-import dev.balsa.server.rpc.Protos;
+import dev.balsa.server.rpc.EncodedPair;
 import dev.balsa.server.rpc.StoreReads;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -33,7 +33,7 @@ final class RangeStream implements Iterator<LazyMessage> {
   private RangeStream(Call call, RangeResponse response, ResponseHeader header) {
     this.response = response;
     this.header = header;
-    this.pairs = PairList.load(response.kvs(), () -> !call.isOpen()).iterator();
+    this.pairs = PairList.load(response.kvs(), () -> !call.isOpen(), pair -> pair);
   }
 
   static StoreReads.Stream of(Call call, RangeResponse response, ResponseHeader header) {
@@ -87,7 +87,7 @@ final class RangeStream implements Iterator<LazyMessage> {
         LazyMessage.of(
             others,
             KVS_FIELD_NUMBER,
-            () -> chunk.stream().<Object>map(Protos::pair).iterator(),
+            () -> PairList.load(chunk, () -> false, EncodedPair::new),
             bytes + PairList.HELD_KEYS * keyBytesMax);
     return LazyMessage.nesting(
         RangeStreamResponse.newBuilder(),

@@ -1,13 +1,12 @@
 package dev.balsa.server.migration;
 
-import com.google.protobuf.CodedOutputStream;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.history.Change;
 import dev.balsa.kv.history.History;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.server.migration.bbolt.Bucket;
-import dev.balsa.server.rpc.Protos;
+import dev.balsa.server.rpc.EncodedPair;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
@@ -16,7 +15,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import java.util.zip.CRC32C;
 
 /**
  * The retained versions of all keys in etcd's storage format: protobuf key-value pairs, ordered by
@@ -52,9 +50,7 @@ final class KeyBucket implements Bucket {
   @Override
   public Iterator<Pair> iterator() {
     UnaryOperator<KeyValue> loader = view.history().loaderInOrder();
-    return versions(0, view.compactRevision() - 1)
-        .map(each -> new Pair(key(each), valueBytes(each), () -> Bytes.wrap(value(each, loader))))
-        .iterator();
+    return versions(0, view.compactRevision() - 1).map(each -> entry(each, loader)).iterator();
   }
 
   /**
@@ -89,27 +85,23 @@ final class KeyBucket implements Bucket {
     return revisionKey(change.revision(), change.sub(), change.after() == null);
   }
 
-  private static byte[] value(Change change, UnaryOperator<KeyValue> loader) {
-    return message(change, loader).toByteArray();
+  /** Returns the pair as etcd stores it. That of a deletion has only a key. */
+  private static KeyValue stored(Change change) {
+    KeyValue pair = change.after();
+    return pair != null ? pair : new KeyValue(change.key(), Bytes.EMPTY, 0, 0, 0, 0);
   }
 
-  /** Returns the length of {@link #value} without loading it. */
-  private static int valueBytes(Change change) {
-    KeyValue pair = change.after();
-    if (pair == null || pair.hasValue()) {
-      return message(change, UnaryOperator.identity()).getSerializedSize();
-    }
-    int length = pair.valueLength();
-    int tagBytes = CodedOutputStream.computeTagSize(dev.balsa.etcd.kv.KeyValue.VALUE_FIELD_NUMBER);
-    return Protos.pair(pair.withoutValue()).getSerializedSize()
-        + (length == 0 ? 0 : tagBytes + CodedOutputStream.computeUInt32SizeNoTag(length) + length);
-  }
-
-  private static dev.balsa.etcd.kv.KeyValue message(Change change, UnaryOperator<KeyValue> loader) {
-    KeyValue pair = change.after();
-    return pair != null
-        ? Protos.pair(loader.apply(pair))
-        : dev.balsa.etcd.kv.KeyValue.newBuilder().setKey(Protos.bytes(change.key())).build();
+  private static Pair entry(Change change, UnaryOperator<KeyValue> loader) {
+    KeyValue pair = stored(change);
+    int length = (int) new EncodedPair(pair).sizeBytes();
+    return new Pair(
+        key(change),
+        length,
+        () -> {
+          ByteBuffer value = ByteBuffer.allocate(length);
+          new EncodedPair(loader.apply(pair)).writeTo(value);
+          return Bytes.wrap(value.array());
+        });
   }
 
   static Bytes revisionKey(long revision, long sub, boolean isDeletion) {
@@ -119,22 +111,32 @@ final class KeyBucket implements Bucket {
   }
 
   /**
-   * Returns the hash that etcd's HashKV computes for the same history.
+   * Returns the hash that etcd's HashKV computes for the same history. It reads no value, because
+   * each pair has its value's checksum.
    *
    * @param revision between the latest compaction and the store's revision
    */
   int hash(long revision) {
     // etcd skips a compacted version that was replaced by that revision, unless no keys remain.
-    CRC32C hash = new CRC32C();
-    hash.update(Bytes.utf8(NAME).toArray());
-    UnaryOperator<KeyValue> loader = view.history().loaderInOrder();
+    CombinedCrc32c hash = new CombinedCrc32c();
+    hash.append(ByteBuffer.wrap(Bytes.utf8(NAME).toArray()));
     versions(hasKeysAt(revision) ? revision : 0, view.compactRevision())
         .takeWhile(change -> change.revision() <= revision)
-        .forEachOrdered(change -> {
-          hash.update(key(change).toArray());
-          hash.update(value(change, loader));
-        });
-    return (int) hash.getValue();
+        .forEachOrdered(change -> append(change, hash));
+    return hash.value();
+  }
+
+  private static void append(Change change, CombinedCrc32c hash) {
+    KeyValue pair = stored(change);
+    EncodedPair encoded = new EncodedPair(pair);
+    Bytes key = key(change);
+    ByteBuffer rest =
+        ByteBuffer.allocate(key.length() + (int) encoded.sizeBytes() - pair.valueLength());
+    encoded.writeBeforeValue(rest.put(key.sharedArray(), key.sharedOffset(), key.length()));
+    hash.append(rest.flip());
+    hash.append(pair.valueCrc(), pair.valueLength());
+    encoded.writeAfterValue(rest.clear());
+    hash.append(rest.flip());
   }
 
   private boolean hasKeysAt(long revision) {

@@ -1,7 +1,6 @@
 package dev.balsa.server.rpc;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyValue;
@@ -53,25 +52,6 @@ public final class Protos {
       value = value.concat(bytes(pair.valueChunk(i)));
     }
     return value;
-  }
-
-  /** Returns the serialized size of {@link #pair}, even if the value is not loaded. */
-  public static long sizeBytes(KeyValue pair) {
-    return bytesField(pair.key().length())
-        + numberField(pair.createRevision())
-        + numberField(pair.modRevision())
-        + numberField(pair.version())
-        + bytesField(pair.valueLength())
-        + numberField(pair.lease());
-  }
-
-  private static long bytesField(int length) {
-    return numberField(length) + length;
-  }
-
-  /** The tags of a pair take one byte, and a field with its default value is omitted. */
-  private static long numberField(long number) {
-    return number == 0 ? 0 : 1 + CodedOutputStream.computeInt64SizeNoTag(number);
   }
 
   public static dev.balsa.etcd.kv.KeyValue pair(KeyValue pair) {

@@ -157,16 +157,29 @@ final class ResponseTransfer {
    * @param messageBytes the memory that the messages occupy; see {@link #charge}
    */
   void start(Iterator<LazyMessage> messages, long messageBytes) {
+    prepare(messages, messageBytes);
+    call.onLoop(() -> call.run(this::encodeLater));
+  }
+
+  /**
+   * Like {@link #start(Iterator, long)}, on the event loop or on a reader, which then encodes the
+   * first piece itself.
+   *
+   * @param expectedBytes the size of the first piece, as far as the limit and the memory allow
+   */
+  void startRead(Iterator<LazyMessage> messages, long messageBytes, long expectedBytes) {
+    prepare(messages, messageBytes);
+    tryGrowPieces(expectedBytes);
+    call.run(call.executor().inEventLoop() ? this::encodeLater : this::encode);
+  }
+
+  private void prepare(Iterator<LazyMessage> messages, long messageBytes) {
     call.markSending();
     boolean unary = call.method().type() == RpcMethod.Type.UNARY;
     Format json = unary ? Format.JSON : Format.JSON_LINES;
     encoder = new MessageEncoder(messages, call.isJson() ? json : Format.GRPC);
     charge(messageBytes);
-    call.onLoop(() ->
-        call.run(() -> {
-          call.startPieces();
-          encoders.add(call, call.memory(), this::encode);
-        }));
+    call.onLoop(() -> call.run(call::startPieces));
   }
 
   /** Fails the call and drops its messages, without waiting for the client to read the error. */
@@ -222,10 +235,21 @@ final class ResponseTransfer {
 
   private void proceed() {
     progressed = true;
-    int larger = Math.min(4 * pieceBytes, PIECE_BYTES_MAX);
+    tryGrowPieces(4L * pieceBytes);
+    encodeLater();
+  }
+
+  private void tryGrowPieces(long bytes) {
+    int larger = (int) Math.min(bytes, PIECE_BYTES_MAX);
     if (larger > pieceBytes && memory.tryResize(ownBytes + larger)) {
       pieceBytes = larger;
     }
+    if (!call.isOpen()) {
+      release();
+    }
+  }
+
+  private void encodeLater() {
     encoders.add(call, call.memory(), this::encode);
   }
 

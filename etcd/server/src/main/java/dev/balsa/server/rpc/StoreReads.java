@@ -88,7 +88,9 @@ public final class StoreReads {
               return () -> respondWhole(whole);
             }
             long ownBytes = budget.responseHeapBytes() + response.ownBytes();
-            return transfer(view, ResponseTransfer.only(response), ownBytes);
+            // The margin is for the framing, or for JSON's base64.
+            long encodedBytes = response.sizeBytes() * 3 / 2;
+            return transfer(view, ResponseTransfer.only(response), ownBytes, encodedBytes);
           }
         };
     store.view(call, serializable, query::start);
@@ -106,7 +108,7 @@ public final class StoreReads {
             BlockingGuard.check();
             Stream stream = read.from(view, budget);
             long ownBytes = budget.responseHeapBytes() + stream.ownBytes();
-            return transfer(view, checked(stream.messages(), sender(), ownBytes), ownBytes);
+            return transfer(view, checked(stream.messages(), sender(), ownBytes), ownBytes, 0);
           }
         };
     store.view(call, serializable, query::start);
@@ -268,13 +270,14 @@ public final class StoreReads {
     }
 
     /** Starts a transfer, or drops the messages and reads again once it has the memory. */
-    final Runnable transfer(StoreView view, Iterator<LazyMessage> messages, long ownBytes) {
+    final Runnable transfer(
+        StoreView view, Iterator<LazyMessage> messages, long ownBytes, long expectedBytes) {
       ResponseTransfer transfer = sender().transfer;
       sender().pin.release();
       if (transfer.reserve(ownBytes, this::startAgain)) {
         transfer.readFrom(readers, view.pin(), StoreReads.this::lacksSpace);
         sender().retain(view);
-        transfer.start(messages, ownBytes);
+        transfer.startRead(messages, ownBytes, expectedBytes);
       }
       return () -> {};
     }

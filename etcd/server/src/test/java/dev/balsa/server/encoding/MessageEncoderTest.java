@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.balsa.core.Bytes;
 import dev.balsa.etcd.kv.KeyValue;
 import dev.balsa.etcd.rpc.AuthUserListResponse;
 import dev.balsa.etcd.rpc.RangeResponse;
@@ -12,6 +13,8 @@ import dev.balsa.etcd.rpc.ResponseHeader;
 import dev.balsa.etcd.rpc.ResponseOp;
 import dev.balsa.etcd.rpc.TxnResponse;
 import dev.balsa.server.encoding.MessageEncoder.Format;
+import dev.balsa.server.rpc.EncodedPair;
+import dev.balsa.server.rpc.Protos;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,6 +49,38 @@ class MessageEncoderTest {
       TxnResponse.Builder others = expected.clone().clearResponses();
       check(LazyMessage.nesting(others, TxnResponse.RESPONSES_FIELD_NUMBER, ops), expected.build());
     }
+  }
+
+  @Test
+  void pairsOfTheStoreEqualTheirMessages() {
+    for (int round = 0; round < 20; round++) {
+      RangeResponse.Builder expected = RangeResponse.newBuilder().setHeader(HEADER).setCount(9);
+      RangeResponse.Builder others = expected.clone();
+      List<Object> elements = new ArrayList<>();
+      for (int left = random.nextInt(60); left > 0; left--) {
+        var pair =
+            new dev.balsa.kv.requests.KeyValue(
+                bytes(200),
+                bytes(left % 16 == 0 ? 70_000 : 200),
+                number(),
+                number(),
+                number(),
+                number());
+        expected.addKvs(Protos.pair(pair));
+        elements.add(new EncodedPair(pair));
+      }
+      check(LazyMessage.of(others, RangeResponse.KVS_FIELD_NUMBER, elements, 0), expected.build());
+    }
+  }
+
+  private Bytes bytes(int lengthMax) {
+    byte[] bytes = new byte[random.nextInt(4) == 0 ? 0 : random.nextInt(lengthMax)];
+    random.nextBytes(bytes);
+    return Bytes.wrap(bytes);
+  }
+
+  private long number() {
+    return random.nextInt(4) == 0 ? 0 : random.nextLong() >> random.nextInt(Long.SIZE);
   }
 
   @Test
@@ -126,7 +161,9 @@ class MessageEncoderTest {
     ByteString all = ByteString.EMPTY;
     boolean done = false;
     while (!done) {
-      ByteBuffer piece = ByteBuffer.allocate(random.nextInt(1, random.nextBoolean() ? 8 : 9000));
+      ByteBuffer piece =
+          ByteBuffer.allocate(
+              random.nextInt(1, random.nextBoolean() ? 8 : 9000 << random.nextInt(5)));
       done = encoder.fill(piece);
       all = all.concat(ByteString.copyFrom(piece.flip()));
     }
