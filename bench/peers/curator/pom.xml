@@ -18,6 +18,11 @@
     </dependency>
     <!-- The clients share a JVM, so they use Balsa's Guava and Netty. ZooKeeper's default transport is not Netty. -->
     <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+      <version>33.6.0-jre</version>
+    </dependency>
+    <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-recipes</artifactId>
       <version>5.9.0</version>

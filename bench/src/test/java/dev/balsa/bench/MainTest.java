@@ -59,6 +59,14 @@ class MainTest {
     assertThat(directory).isEmptyDirectory();
   }
 
+  @Test
+  void helpListsTheWorkloadsThatAreAccepted() {
+    assertThat(run("etcd --workloads=get,gte")).isEqualTo(2);
+    String names = err.toString().strip().replace("bench: --workloads accepts ", "");
+    var etcd = Benchmark.commandLine(new Main()).getSubcommands().get("etcd").getCommandSpec();
+    assertThat(etcd.findOption("--workloads").description()[0]).contains(": " + names + " (");
+  }
+
   @LintTest
   @Test
   void scriptListsEveryBenchmark() {

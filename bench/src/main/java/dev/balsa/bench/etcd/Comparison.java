@@ -1,7 +1,7 @@
 package dev.balsa.bench.etcd;
 
+import dev.balsa.bench.etcd.ComparedMetric.Aspect;
 import dev.balsa.bench.framework.BarChart;
-import dev.balsa.bench.framework.Measurement;
 import dev.balsa.bench.framework.Row;
 import dev.balsa.bench.framework.Samples;
 import java.util.ArrayList;
@@ -15,8 +15,6 @@ final class Comparison {
   private record Key(String part, ComparedMetric metric, String server) {}
 
   private final Map<Key, Samples> results = new LinkedHashMap<>();
-  private final Map<Key, Samples> latencies = new HashMap<>();
-  private final Map<Key, Samples> cpuTimes = new HashMap<>();
   private final String baseline;
 
   Comparison(String baseline) {
@@ -27,39 +25,28 @@ final class Comparison {
     results.computeIfAbsent(new Key(part, metric, server), _ -> new Samples()).add(round, value);
   }
 
-  /** Adds a rate whose row also compares the median latency and the CPU time per operation. */
-  void add(String part, ComparedMetric rate, String server, int round, Measurement measured) {
-    add(part, rate, server, round, measured.perSecond());
-    Key key = new Key(part, rate, server);
-    latencies.computeIfAbsent(key, _ -> new Samples()).add(round, measured.micros(50));
-    cpuTimes.computeIfAbsent(key, _ -> new Samples()).add(round, measured.cpuMicros());
-  }
-
   /** Returns the medians of each metric, and the spread of the ratios within a round. */
   List<Row> rows() {
     List<Row> rows = new ArrayList<>();
     for (Key key : compared()) {
-      Samples ratios = ratios(results, key);
+      Samples ratios = ratios(key, Aspect.RESULT);
       ComparedMetric metric =
           baseline.equals(Programs.ETCD)
               ? key.metric
               : key.metric.withTarget(ComparedMetric.NO_TARGET);
-      Row row =
+      rows.add(
           new Row()
               .add("part", "part", key.part)
               .add("metric", "metric", metric.title())
               .add("server", "server", key.server)
-              .add("value", "result", samples(results, key, key.server).median(), 0)
-              .add("baseline", baseline, samples(results, key, baseline).median(), 0)
+              .add("value", "result", samples(key).median(), 0)
+              .add("baseline", baseline, baselineOf(key).median(), 0)
               .add("ratio", "ratio", ratios.median(), 2)
               .add("min", "min", ratios.min(), 2)
-              .add("max", "max", ratios.max(), 2);
-      if (latencies.containsKey(key)) {
-        row.add("latencyRatio", "p50 ratio", ratios(latencies, key).median(), 2)
-            .add("cpuRatio", "CPU ratio", ratios(cpuTimes, key).median(), 2);
-      }
-      rows.add(
-          row.add("target", "target", metric.target(), 2)
+              .add("max", "max", ratios.max(), 2)
+              .add("latencyRatio", "p50 ratio", ratios(key, Aspect.MEDIAN_LATENCY).median(), 2)
+              .add("cpuRatio", "CPU ratio", ratios(key, Aspect.CPU_TIME).median(), 2)
+              .add("target", "target", metric.target(), 2)
               .add("verdict", "verdict", metric.verdict(ratios.median())));
     }
     return rows;
@@ -73,22 +60,28 @@ final class Comparison {
       BarChart.Panel panel =
           panels.computeIfAbsent(key.part + unit, _ -> chart.panel(key.part, unit));
       panel.reference(baseline, 1);
-      panel.bar(key.metric.title(), key.server, ratios(results, key).median());
+      panel.bar(key.metric.title(), key.server, ratios(key, Aspect.RESULT).median());
     }
   }
 
   /** Returns the results of the other servers, or those of the baseline if it ran alone. */
   private List<Key> compared() {
-    List<Key> others =
-        results.keySet().stream().filter(key -> !key.server.equals(baseline)).toList();
-    return others.isEmpty() ? List.copyOf(results.keySet()) : others;
+    List<Key> all =
+        results.keySet().stream().filter(key -> key.metric.aspect() == Aspect.RESULT).toList();
+    List<Key> others = all.stream().filter(key -> !key.server.equals(baseline)).toList();
+    return others.isEmpty() ? all : others;
   }
 
-  private Samples ratios(Map<Key, Samples> all, Key key) {
-    return samples(all, key, key.server).dividedBy(samples(all, key, baseline));
+  private Samples ratios(Key result, Aspect aspect) {
+    Key key = new Key(result.part, result.metric.withAspect(aspect), result.server);
+    return samples(key).dividedBy(baselineOf(key));
   }
 
-  private static Samples samples(Map<Key, Samples> all, Key key, String server) {
-    return all.getOrDefault(new Key(key.part, key.metric, server), new Samples());
+  private Samples baselineOf(Key key) {
+    return samples(new Key(key.part, key.metric, baseline));
+  }
+
+  private Samples samples(Key key) {
+    return results.getOrDefault(key, new Samples());
   }
 }

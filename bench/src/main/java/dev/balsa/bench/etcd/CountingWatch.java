@@ -1,13 +1,12 @@
 package dev.balsa.bench.etcd;
 
+import dev.balsa.bench.framework.KvRequests;
 import dev.balsa.etcd.client.AsyncStream;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
-import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.faults.LocalCluster;
-import dev.balsa.faults.workload.TextRequests;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,16 +20,9 @@ final class CountingWatch {
 
   /** Creates the watcher, which asks for previous values. */
   CountingWatch(EtcdClient client, String prefix) {
-    RangeRequest.Builder keys = TextRequests.prefix(prefix);
-    WatchRequest.Builder request = WatchRequest.newBuilder();
-    request
-        .getCreateRequestBuilder()
-        .setKey(keys.getKey())
-        .setRangeEnd(keys.getRangeEnd())
-        .setPrevKv(true);
     stream = client.streamAsync(Rpc.WATCH, this::receive);
     stream.request(Integer.MAX_VALUE);
-    stream.send(request.build());
+    stream.send(KvRequests.watch(prefix, 0, true));
   }
 
   /** Returns a future that completes when the member has created the watcher. */

@@ -12,11 +12,13 @@ import dev.balsa.bench.framework.ChartOption;
 import dev.balsa.bench.framework.KvRequests;
 import dev.balsa.bench.framework.Measurement;
 import dev.balsa.bench.framework.ProcessUsage;
+import dev.balsa.bench.framework.TemporaryCertificates;
 import dev.balsa.core.Check;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.MemberCommand;
 import dev.balsa.faults.PortBlock;
 import dev.balsa.faults.run.Fault;
+import dev.balsa.net.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,6 +59,9 @@ public final class EtcdBench extends Benchmark {
   private static final int LARGE_CLIENTS = 16;
   private static final int ZONE_ROUND_TRIP_MILLIS = 2;
   private static final Duration COLD_DURATION = Duration.ofSeconds(8);
+
+  /** Keeps the writes of a turn within the memory of a store without tables. */
+  private static final int WARM_UP_TURN_MILLIS_MAX = 2_000;
 
   private enum Part {
     KUBERNETES,
@@ -109,7 +114,7 @@ public final class EtcdBench extends Benchmark {
       paramLabel = "N",
       description =
           "Warm-up time of each cluster in seconds (default: ${DEFAULT-VALUE}). etcd has no code to"
-              + " compile, and gets a fifth of it. Each variant of WORKLOADS gets half.")
+              + " compile, and gets a fifth of it.")
   private int warmUpSeconds = 60;
 
   @Option(
@@ -127,7 +132,31 @@ public final class EtcdBench extends Benchmark {
               + " (default: ${DEFAULT-VALUE}).")
   private String faultNames = "kill-leader";
 
-  @Mixin private final Workloads workloads = new Workloads();
+  @Option(
+      names = "--workloads",
+      paramLabel = "NAME",
+      split = ",",
+      description =
+          "Rows of WORKLOADS: get, list, keys, count, status, hash, snapshot, json-range, put, txn,"
+              + " delete, lease, renew, watch, lock, json-put, replay (default: all).")
+  private List<String> workloadNames = List.of();
+
+  @Option(
+      names = "--variants",
+      paramLabel = "VARIANT",
+      split = ",",
+      defaultValue = "TABLES,SECURE_MEMORY",
+      description =
+          "Clusters of WORKLOADS: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). Balsa's"
+              + " store is on the heap or in tables. A secure cluster has TLS and passwords.")
+  private List<Variant> variants = List.of();
+
+  @Option(
+      names = "--turn-millis",
+      paramLabel = "N",
+      description = "Duration of each measurement in WORKLOADS (default: ${DEFAULT-VALUE}).")
+  private int turnMillis = 300;
+
   @Mixin private final ChartOption chartOption = new ChartOption();
 
   /** Defaults to the working directory, because the temporary one may be in memory. */
@@ -141,20 +170,18 @@ public final class EtcdBench extends Benchmark {
     Check.range("--seconds", seconds, 1, 600);
     Check.range("--warm-up", warmUpSeconds, 0, 600);
     Check.range("--rate", zoneRate, 1, 100_000);
+    Check.range("--turn-millis", turnMillis, 1, 60_000);
     List<Fault> faults = Fault.parse(faultNames, MEMBERS);
-    workloads.validate();
+    List<Workload> workloads = Workload.named(workloadNames);
     BenchClients.useOneThread();
     List<Server> servers = programs.servers(!withoutEtcd);
     Comparison comparison = new Comparison(servers.getFirst().name());
     for (Part part : parts) {
       Path data = directory.resolve("clusters");
-      if (part == Part.WORKLOADS) {
-        Duration warmUp = Duration.ofSeconds(warmUpSeconds).dividedBy(2);
-        workloads.run(servers, rounds, warmUp, data, comparison, this::progress);
-      } else {
-        try (Clusters clusters = new Clusters(part, data)) {
+      for (Variant variant : part == Part.WORKLOADS ? variants : List.of(Variant.MEMORY)) {
+        try (Clusters clusters = new Clusters(part, variant, data)) {
           for (Server server : servers) {
-            clusters.prepare(server, faults);
+            clusters.prepare(server, faults, workloads);
           }
           for (int round = 1; round <= rounds; round++) {
             for (Server server : round % 2 == 1 ? servers : servers.reversed()) {
@@ -162,8 +189,8 @@ public final class EtcdBench extends Benchmark {
             }
           }
         }
+        delete(data);
       }
-      delete(data);
     }
     print(comparison.rows());
     BarChart chart =
@@ -179,19 +206,25 @@ public final class EtcdBench extends Benchmark {
   /** A cluster of each server for one part. All of them keep running, but only one has a load. */
   private final class Clusters implements AutoCloseable {
     private final Part part;
+    private final Variant variant;
+    private final String title;
     private final Path directory;
     private final PortBlock ports = PortBlock.claim();
     private final Environment zones = Environment.withRoundTrip(ZONE_ROUND_TRIP_MILLIS);
     private final List<LocalCluster> running = new ArrayList<>();
+    private final List<Store> stores = new ArrayList<>();
     private final Map<Server, Turn> turns = new HashMap<>();
 
-    Clusters(Part part, Path directory) throws IOException {
+    Clusters(Part part, Variant variant, Path directory) throws IOException {
       this.part = part;
+      this.variant = variant;
+      this.title = part == Part.WORKLOADS ? part + " " + variant : part.name();
       this.directory = directory;
     }
 
-    void prepare(Server server, List<Fault> faults) throws IOException, InterruptedException {
-      progress(part + ": preparing " + server.name());
+    void prepare(Server server, List<Fault> faults, List<Workload> workloads)
+        throws IOException, InterruptedException {
+      progress(title + ": preparing " + server.name());
       Path data = Files.createDirectories(directory.resolve("server" + turns.size()));
       Duration warmUp = Duration.ofSeconds(warmUpSeconds).dividedBy(server.isEtcd() ? 5 : 1);
       MemberCommand command = server.command();
@@ -207,7 +240,12 @@ public final class EtcdBench extends Benchmark {
             case COLD -> cold(command, data, warmUp);
             case CHECK_PERF -> checkPerf(command, data);
             case RESTART -> restart(start(command, data));
-            case WORKLOADS -> throw new AssertionError("it has a cluster for each variant");
+            case WORKLOADS -> {
+              TlsFiles tls = TemporaryCertificates.create(data.toAbsolutePath()).issue(1);
+              stores.add(
+                  new Store(start(variant.command(server, tls), data), server, variant, tls));
+              yield workloads(stores.getLast(), workloads, warmUp);
+            }
             case FAILOVER ->
                 failover(
                     cutsLinks
@@ -232,11 +270,13 @@ public final class EtcdBench extends Benchmark {
 
     void measure(Server server, int round, Comparison comparison)
         throws IOException, InterruptedException {
-      progress("%s: round %d of %d, %s".formatted(part, round, rounds, server.name()));
+      progress("%s: round %d of %d, %s".formatted(title, round, rounds, server.name()));
       Objects.requireNonNull(turns.get(server))
           .take((metric, value) -> {
-            comparison.add(part.name(), metric, server.name(), round, value);
-            progress(String.format(Locale.ROOT, "  %,10.0f  %s", value, metric.title()));
+            comparison.add(title, metric, server.name(), round, value);
+            if (metric.aspect() == ComparedMetric.Aspect.RESULT) {
+              progress(String.format(Locale.ROOT, "  %,10.0f  %s", value, metric.title()));
+            }
           });
     }
 
@@ -244,6 +284,7 @@ public final class EtcdBench extends Benchmark {
     public void close() throws IOException {
       try (ports;
           zones) {
+        stores.forEach(Store::close);
         running.forEach(LocalCluster::close);
       }
     }
@@ -304,6 +345,30 @@ public final class EtcdBench extends Benchmark {
       results.accept(cost(name + " p99, µs").withTarget(0.8), measured.micros(99));
       results.accept(cost("CPU per " + name + ", µs"), measured.cpuMicros());
     }
+  }
+
+  /**
+   * Warms up on all the workloads in several passes, so that the JVMs compile for their mix. Those
+   * with many clients get more time, because they reach the compiler's thresholds soonest.
+   */
+  private Turn workloads(Store store, List<Workload> workloads, Duration warmUp)
+      throws IOException, InterruptedException {
+    store.fill();
+    store.beginRound();
+    Duration perClient =
+        warmUp.dividedBy(5L * workloads.stream().mapToInt(Workload::clients).sum());
+    for (long end = System.nanoTime() + warmUp.toNanos(); System.nanoTime() - end < 0; ) {
+      for (Workload workload : workloads) {
+        long millis = Math.min(perClient.toMillis() * workload.clients(), WARM_UP_TURN_MILLIS_MAX);
+        workload.measure(store, Duration.ofMillis(millis), (_, _) -> {});
+      }
+    }
+    return results -> {
+      store.beginRound();
+      for (Workload workload : workloads) {
+        workload.measure(store, Duration.ofMillis(turnMillis), results);
+      }
+    };
   }
 
   private Turn large(LocalCluster cluster, Duration warmUp)

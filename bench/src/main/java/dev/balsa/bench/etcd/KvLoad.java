@@ -62,7 +62,7 @@ final class KvLoad {
     return put(client, randomKey(LARGE_KEYS), LARGE_VALUE);
   }
 
-  private static CompletableFuture<?> put(EtcdClient client, ByteString key, ByteString value) {
+  static CompletableFuture<?> put(EtcdClient client, ByteString key, ByteString value) {
     return client
         .callAsync(Rpc.PUT, PutRequest.newBuilder().setKey(key).setValue(value).build(), null)
         .thenAccept(response -> check(response.getHeader().getRevision() > 1, response));
@@ -88,7 +88,8 @@ final class KvLoad {
     }
   }
 
-  private static LoadGenerator start(BenchClients connections, long leader, int clients, Request request) {
+  private static LoadGenerator start(
+      BenchClients connections, long leader, int clients, Request request) {
     List<EtcdClient> pool =
         Stream.generate(() -> connections.open(leader))
             .limit(Math.min(clients, MAX_CONNECTIONS))

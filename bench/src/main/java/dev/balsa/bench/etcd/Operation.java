@@ -23,7 +23,6 @@ import dev.balsa.etcd.rpc.RequestOp;
 import dev.balsa.etcd.rpc.SnapshotRequest;
 import dev.balsa.etcd.rpc.StatusRequest;
 import dev.balsa.etcd.rpc.TxnRequest;
-import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.faults.workload.TextRequests;
 import java.nio.charset.StandardCharsets;
@@ -80,7 +79,7 @@ interface Operation {
                   .setKey(bytes(values.key(first)))
                   .setRangeEnd(bytes(values.key(first + keys)));
           return call(
-              store.leader().user(),
+              store.user(),
               Rpc.RANGE,
               options.apply(range).build(),
               response ->
@@ -93,22 +92,16 @@ interface Operation {
   }
 
   static Operation status() {
-    return (store, _) ->
-        _ ->
-            call(
-                store.leader().root(),
-                Rpc.STATUS,
-                StatusRequest.getDefaultInstance(),
-                status -> status.getDbSize() > 0);
+    StatusRequest request = StatusRequest.getDefaultInstance();
+    return (store, _) -> _ -> call(store.root(), Rpc.STATUS, request, s -> s.getDbSize() > 0);
   }
 
+  /** The leader's hash must be that of a follower. */
   static Operation hash() {
     HashKVRequest request = HashKVRequest.getDefaultInstance();
     return (store, _) -> {
-      // A hash that the leader had already computed could come from a cache.
-      int expected = store.member(1).root().call(Rpc.HASH_KV, request).getHash();
-      return _ ->
-          call(store.leader().root(), Rpc.HASH_KV, request, hash -> hash.getHash() == expected);
+      int expected = store.follower().root().call(Rpc.HASH_KV, request).getHash();
+      return _ -> call(store.root(), Rpc.HASH_KV, request, hash -> hash.getHash() == expected);
     };
   }
 
@@ -120,7 +113,6 @@ interface Operation {
           AtomicLong bytes = new AtomicLong();
           var stream =
               store
-                  .leader()
                   .root()
                   .streamAsync(Rpc.SNAPSHOT, chunk -> bytes.addAndGet(chunk.getBlob().size()));
           stream.request(Integer.MAX_VALUE);
@@ -133,12 +125,7 @@ interface Operation {
   static Operation put(Values values) {
     ByteString value = values.value();
     return (store, _) ->
-        _ ->
-            call(
-                store.leader().user(),
-                Rpc.PUT,
-                KvRequests.put(SCRATCH + random(values.count), value).build(),
-                response -> response.getHeader().getRevision() > 1);
+        _ -> KvLoad.put(store.user(), bytes(SCRATCH + random(values.count)), value);
   }
 
   /** Each client compares the versions of its keys, and replaces them. */
@@ -165,7 +152,7 @@ interface Operation {
             commit(store, puts(client, keys, 0))
                 .thenCompose(_ ->
                     call(
-                        store.leader().user(),
+                        store.user(),
                         Rpc.DELETE_RANGE,
                         Store.deletion(SCRATCH + client + "/"),
                         response -> response.getDeleted() == keys));
@@ -174,7 +161,7 @@ interface Operation {
   static Operation grantAndRevoke(int keys) {
     return (store, _) ->
         client -> {
-          EtcdClient user = store.leader().user();
+          EtcdClient user = store.user();
           return call(user, Rpc.LEASE_GRANT, GRANT, lease -> lease.getTTL() == GRANT.getTTL())
               .thenCompose(lease -> {
                 var revoke = LeaseRevokeRequest.newBuilder().setID(lease.getID()).build();
@@ -212,25 +199,15 @@ interface Operation {
     ByteString value = SMALL.value();
     PutRequest put = KvRequests.put(SCRATCH + "watched", value).build();
     return (store, _) -> {
-      KvRequests.count(
-          store.member(1).user(), SCRATCH); // The follower has now applied earlier writes.
-      Exchange<WatchRequest> stream =
-          store.open(store.member(1), Rpc.WATCH, events -> items(events, value));
+      var stream = store.open(store.follower(), Rpc.WATCH, events -> items(events, value));
       for (int i = 0; i < watchers; i++) {
-        stream.send(watch(0), 1).join();
+        stream.send(KvRequests.watch(SCRATCH, 0, false), 1).join();
       }
       return _ -> {
         CompletableFuture<Void> events = stream.expect(watchers);
-        var _ =
-            store
-                .leader()
-                .user()
-                .callAsync(Rpc.PUT, put)
-                .exceptionally(failure -> {
-                  events.completeExceptionally(failure);
-                  return null;
-                });
-        return events;
+        CompletableFuture<?> response = store.user().callAsync(Rpc.PUT, put);
+        // The event may arrive before the response.
+        return CompletableFuture.anyOf(events, response.thenCompose(_ -> events));
       };
     };
   }
@@ -239,12 +216,14 @@ interface Operation {
   static Operation replay(int events) {
     ByteString value = SMALL.value();
     return (store, _) -> {
-      EtcdClient user = store.leader().user();
+      EtcdClient user = store.user();
       long first = user.call(Rpc.RANGE, TextRequests.get(SCRATCH)).getHeader().getRevision() + 1;
       KvRequests.putAll(user, events, 50, i -> KvRequests.put(SCRATCH + i, value));
       return _ -> {
         var stream = new Exchange<>(user, Rpc.WATCH, response -> items(response, value));
-        return stream.send(watch(first), 1 + events).thenRun(stream::close);
+        return stream
+            .send(KvRequests.watch(SCRATCH, first, false), 1 + events)
+            .thenRun(stream::close);
       };
     };
   }
@@ -258,12 +237,8 @@ interface Operation {
         EtcdClient user = store.member(client).user();
         var lock = LockRequest.newBuilder().setName(name).setLease(leases.get(client)).build();
         return call(user, Rpc.LOCK, lock, held -> held.getKey().startsWith(name))
-            .thenCompose(held ->
-                call(
-                    user,
-                    Rpc.UNLOCK,
-                    UnlockRequest.newBuilder().setKey(held.getKey()).build(),
-                    released -> released.hasHeader()));
+            .thenApply(held -> UnlockRequest.newBuilder().setKey(held.getKey()).build())
+            .thenCompose(unlock -> call(user, Rpc.UNLOCK, unlock, freed -> freed.hasHeader()));
       };
     };
   }
@@ -272,19 +247,16 @@ interface Operation {
   static Operation jsonRange(int keys) {
     String count = "\"count\":\"" + keys + "\"}";
     String value = base64(SMALL.value());
+    Predicate<String> isCorrect =
+        body ->
+            body.length() > keys * value.length()
+                && body.contains(value)
+                && body.lastIndexOf(count) > 0;
     return (store, _) ->
         _ -> {
           int first = random(SMALL.count - keys + 1);
-          return store
-              .post(
-                  "/v3/kv/range",
-                  json(SMALL.key(first), "range_end", bytes(SMALL.key(first + keys))))
-              .thenAccept(body ->
-                  check(
-                      body.length() > keys * value.length()
-                          && body.contains(value)
-                          && body.lastIndexOf(count) > 0,
-                      body));
+          byte[] range = json(SMALL.key(first), "range_end", bytes(SMALL.key(first + keys)));
+          return store.post("/v3/kv/range", range, isCorrect);
         };
   }
 
@@ -295,9 +267,7 @@ interface Operation {
               .mapToObj(i -> json(SCRATCH + i, "value", values.value()))
               .toList();
       return client ->
-          store
-              .post("/v3/kv/put", puts.get(client))
-              .thenAccept(body -> check(body.contains("\"revision\""), body));
+          store.post("/v3/kv/put", puts.get(client), body -> body.contains("revision"));
     };
   }
 
@@ -325,7 +295,7 @@ interface Operation {
 
   private static CompletableFuture<?> commit(Store store, TxnRequest.Builder txn) {
     return call(
-        store.leader().user(),
+        store.user(),
         Rpc.TXN,
         txn.build(),
         response ->
@@ -333,20 +303,9 @@ interface Operation {
   }
 
   private static List<Long> grant(Store store, int leases) {
-    return Stream.generate(() -> store.leader().user().call(Rpc.LEASE_GRANT, GRANT).getID())
+    return Stream.generate(() -> store.user().call(Rpc.LEASE_GRANT, GRANT).getID())
         .limit(leases)
         .toList();
-  }
-
-  private static WatchRequest watch(long revision) {
-    RangeRequest.Builder keys = TextRequests.prefix(SCRATCH);
-    WatchRequest.Builder request = WatchRequest.newBuilder();
-    request
-        .getCreateRequestBuilder()
-        .setKey(keys.getKey())
-        .setRangeEnd(keys.getRangeEnd())
-        .setStartRevision(revision);
-    return request.build();
   }
 
   /** Counts the events, which must have the value, and the creation of a watcher. */
@@ -356,7 +315,7 @@ interface Operation {
             && response.getEventsList().stream()
                 .allMatch(event -> equal(event.getKv().getValue(), value)),
         response);
-    return response.getEventsCount() + (response.getCreated() ? 1 : 0);
+    return response.getEventsCount() + (response.getCreated() ? 1L : 0L);
   }
 
   /** Unlike byte strings, buffers are compared many bytes at a time. */

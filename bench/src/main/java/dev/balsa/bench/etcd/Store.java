@@ -25,6 +25,8 @@ import dev.balsa.etcd.rpc.StatusRequest;
 import dev.balsa.etcd.rpc.StatusResponse;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.workload.TextRequests;
+import dev.balsa.net.tls.TlsFiles;
+import dev.balsa.net.tls.TlsSockets;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -35,8 +37,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import javax.net.ssl.SSLContext;
 
@@ -87,7 +91,8 @@ final class Store implements AutoCloseable {
   private final List<Exchange<?>> streams = new ArrayList<>();
   private Optional<String> token = Optional.empty();
 
-  Store(LocalCluster cluster, Server server, Variant variant, SSLContext tls) {
+  Store(LocalCluster cluster, Server server, Variant variant, TlsFiles files) throws IOException {
+    SSLContext tls = TlsSockets.context(Objects.requireNonNull(files.trusted()), null, null);
     this.cluster = cluster;
     this.server = server;
     this.variant = variant;
@@ -119,12 +124,11 @@ final class Store implements AutoCloseable {
     for (Values values : Values.values()) {
       ByteString value = values.value();
       int batch = Math.max(1, values.count / 100);
-      KvRequests.putAll(
-          leader().root, values.count, batch, i -> KvRequests.put(values.key(i), value));
+      KvRequests.putAll(root(), values.count, batch, i -> KvRequests.put(values.key(i), value));
     }
     if (variant.hasTables()) {
       ByteString value = Values.LARGE.value();
-      KvRequests.putAll(leader().root, BALLAST_VALUES, 1, i -> KvRequests.put(SCRATCH + i, value));
+      KvRequests.putAll(root(), BALLAST_VALUES, 1, i -> KvRequests.put(SCRATCH + i, value));
     }
     if (variant.isSecure()) {
       requirePasswords();
@@ -157,8 +161,7 @@ final class Store implements AutoCloseable {
 
   /** Calls a method whose response has only a header. */
   private void administer(String method, Message.Builder request) {
-    leader()
-        .root
+    root()
         .call(
             Rpc.write("etcdserverpb." + method, StatusResponse.getDefaultInstance()),
             request.build());
@@ -170,13 +173,12 @@ final class Store implements AutoCloseable {
         "a leader is elected",
         () -> {
           Collections.rotate(members, 1);
-          StatusResponse status =
-              leader().root.call(Rpc.STATUS, StatusRequest.getDefaultInstance());
+          StatusResponse status = root().call(Rpc.STATUS, StatusRequest.getDefaultInstance());
           return status.getLeader() == status.getHeader().getMemberId();
         });
     if (variant.isSecure()) {
       var login = AuthenticateRequest.newBuilder().setName(USER).setPassword(PASSWORD).build();
-      token = Optional.of(leader().user.call(Rpc.AUTHENTICATE, login).getToken());
+      token = Optional.of(user().call(Rpc.AUTHENTICATE, login).getToken());
     }
     if (server.isEtcd()) {
       // Its snapshot is its file, which keeps the size that earlier writes gave it.
@@ -194,13 +196,12 @@ final class Store implements AutoCloseable {
   void discardWrites() {
     streams.forEach(Exchange::close);
     streams.clear();
-    EtcdClient root = leader().root;
     for (LeaseStatus lease :
-        root.call(Rpc.LEASE_LEASES, LeaseLeasesRequest.getDefaultInstance()).getLeasesList()) {
-      root.call(Rpc.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setID(lease.getID()).build());
+        root().call(Rpc.LEASE_LEASES, LeaseLeasesRequest.getDefaultInstance()).getLeasesList()) {
+      root().call(Rpc.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setID(lease.getID()).build());
     }
-    root.call(Rpc.DELETE_RANGE, deletion(SCRATCH));
-    KvRequests.compact(root);
+    root().call(Rpc.DELETE_RANGE, deletion(SCRATCH));
+    KvRequests.compact(root());
   }
 
   static DeleteRangeRequest deletion(String prefix) {
@@ -213,6 +214,22 @@ final class Store implements AutoCloseable {
 
   Member leader() {
     return members.getFirst();
+  }
+
+  /** Returns the user's client of the leader. */
+  EtcdClient user() {
+    return leader().user;
+  }
+
+  /** Returns root's client of the leader. */
+  EtcdClient root() {
+    return leader().root;
+  }
+
+  /** Returns a follower, once it has applied all earlier writes. */
+  Member follower() {
+    KvRequests.count(member(1).user, SCRATCH);
+    return member(1);
   }
 
   /** Returns the leader for index 0, and then each follower in turn. */
@@ -228,9 +245,10 @@ final class Store implements AutoCloseable {
     return stream;
   }
 
-  /** Sends JSON to the leader, and returns the body of the response. */
-  CompletableFuture<String> post(String path, byte[] json) {
-    return send(request(path).POST(BodyPublishers.ofByteArray(json)));
+  /** Sends JSON to the leader, and checks the body of the response. */
+  CompletableFuture<?> post(String path, byte[] json, Predicate<String> isCorrect) {
+    return send(request(path).POST(BodyPublishers.ofByteArray(json)))
+        .thenAccept(body -> KvLoad.check(isCorrect.test(body), body));
   }
 
   private HttpRequest.Builder request(String path) {

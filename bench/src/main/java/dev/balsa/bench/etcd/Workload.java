@@ -4,11 +4,13 @@ import static dev.balsa.bench.etcd.Store.Values.LARGE;
 import static dev.balsa.bench.etcd.Store.Values.MEDIUM;
 import static dev.balsa.bench.etcd.Store.Values.SMALL;
 
+import dev.balsa.bench.etcd.ComparedMetric.Aspect;
 import dev.balsa.bench.framework.LoadGenerator;
 import dev.balsa.bench.framework.Measurement;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.ObjDoubleConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -22,7 +24,7 @@ record Workload(String name, String input, int clients, double target, Operation
   private static final double REPLICATED = ComparedMetric.NO_TARGET;
 
   /** The workloads that leave the store as it is. */
-  static final List<Workload> READING =
+  private static final List<Workload> READING =
       List.of(
           new Workload("get", "1 KB", 1, 1, Operation.get(SMALL)),
           new Workload("get", "1 KB", 32, 1, Operation.get(SMALL)),
@@ -41,7 +43,7 @@ record Workload(String name, String input, int clients, double target, Operation
           new Workload("json-range", "1,000 pairs", 1, 1, Operation.jsonRange(1_000)));
 
   /** The workloads whose writes are discarded after each turn. */
-  static final List<Workload> WRITING =
+  private static final List<Workload> WRITING =
       List.of(
           new Workload("put", "1 KB", 1, 1, Operation.put(SMALL)),
           new Workload("put", "1 KB", 32, 1, Operation.put(SMALL)),
@@ -63,21 +65,28 @@ record Workload(String name, String input, int clients, double target, Operation
           new Workload("replay", "5,000 events", 1, 1, Operation.replay(5_000)),
           new Workload("put", "100 KB", 16, 1.2, Operation.put(MEDIUM)));
 
-  static final List<Workload> ALL = Stream.concat(READING.stream(), WRITING.stream()).toList();
-
-  ComparedMetric metric() {
-    String title =
-        "%s %s%s".formatted(name, input, clients == 1 ? "" : ", " + clients + " clients");
-    return ComparedMetric.rate(title).withTarget(target);
+  /** Returns the workloads with the given names, or all if there is none. */
+  static List<Workload> named(List<String> names) {
+    List<Workload> all = Stream.concat(READING.stream(), WRITING.stream()).toList();
+    List<String> known = all.stream().map(Workload::name).distinct().toList();
+    if (!known.containsAll(names)) {
+      throw new IllegalArgumentException("--workloads accepts " + String.join(", ", known));
+    }
+    return all.stream().filter(each -> names.isEmpty() || names.contains(each.name)).toList();
   }
 
   /** Runs the workload, and then restores the store. Throws if a response is wrong. */
-  Measurement measure(Store store, Duration duration) throws IOException, InterruptedException {
+  void measure(Store store, Duration duration, ObjDoubleConsumer<ComparedMetric> results)
+      throws IOException, InterruptedException {
     Measurement measured =
         LoadGenerator.run(clients, operation.prepare(store, clients), duration, store.processes());
+    String title = name + " " + input + (clients == 1 ? "" : ", " + clients + " clients");
+    ComparedMetric rate = ComparedMetric.rate(title).withTarget(target);
+    results.accept(rate, measured.perSecond());
+    results.accept(rate.withAspect(Aspect.MEDIAN_LATENCY), measured.micros(50));
+    results.accept(rate.withAspect(Aspect.CPU_TIME), measured.cpuMicros());
     if (WRITING.contains(this)) {
       store.discardWrites();
     }
-    return measured;
   }
 }

@@ -5,7 +5,9 @@ import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.CompactionRequest;
 import dev.balsa.etcd.rpc.PutRequest;
+import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.TxnRequest;
+import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.faults.workload.TextRequests;
 import java.util.Random;
 import java.util.function.IntFunction;
@@ -24,6 +26,19 @@ public final class KvRequests {
   /** Returns a request that writes a key. */
   public static PutRequest.Builder put(String key, ByteString value) {
     return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(value);
+  }
+
+  /** Returns a request that watches a prefix from a revision on, or from now on if that is 0. */
+  public static WatchRequest watch(String prefix, long revision, boolean previousValues) {
+    RangeRequest.Builder keys = TextRequests.prefix(prefix);
+    WatchRequest.Builder request = WatchRequest.newBuilder();
+    request
+        .getCreateRequestBuilder()
+        .setKey(keys.getKey())
+        .setRangeEnd(keys.getRangeEnd())
+        .setStartRevision(revision)
+        .setPrevKv(previousValues);
+    return request.build();
   }
 
   /** Counts the keys with a prefix. */

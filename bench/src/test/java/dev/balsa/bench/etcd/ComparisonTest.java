@@ -2,6 +2,7 @@ package dev.balsa.bench.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.bench.etcd.ComparedMetric.Aspect;
 import dev.balsa.bench.framework.ResultTable;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,19 @@ class ComparisonTest {
     assertThat(lines.get(0))
         .endsWith("value:50,baseline:20,ratio:4,min:1,max:5,target:3,verdict:reached}");
     assertThat(lines.get(1)).contains("metric:c", "missed");
+  }
+
+  @Test
+  void latencyAndCpuTimeAreColumnsInTheRowOfTheirRate() {
+    Comparison comparison = new Comparison(Programs.ETCD);
+    for (Aspect aspect : Aspect.values()) {
+      ComparedMetric metric = ComparedMetric.rate("r").withAspect(aspect);
+      comparison.add("PART", metric, Programs.ETCD, 1, 10);
+      comparison.add("PART", metric, "Balsa", 1, 20 + 10 * aspect.ordinal());
+    }
+    assertThat(ResultTable.json(comparison.rows()).replace("\"", ""))
+        .hasLineCount(1)
+        .contains("ratio:2,min:2,max:2,latencyRatio:3,cpuRatio:4");
   }
 
   @Test

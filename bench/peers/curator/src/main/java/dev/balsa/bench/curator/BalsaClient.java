@@ -1,5 +1,6 @@
 package dev.balsa.bench.curator;
 
+import com.google.common.io.Closer;
 import dev.balsa.Balsa;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedCounter;
@@ -21,10 +22,7 @@ record BalsaClient(Balsa balsa) implements Client {
       case LOCK -> acquire(balsa.lock(name));
       case READ_LOCK -> acquire(balsa.readWriteLock(name).readLock());
       case WRITE_LOCK -> acquire(balsa.readWriteLock(name).writeLock());
-      case PERMIT -> {
-        var semaphore = balsa.semaphore(name, PERMITS);
-        yield () -> semaphore.acquire(1)::close;
-      }
+      case PERMIT -> () -> balsa.semaphore(name, PERMITS).acquire(1)::close;
       case LEADERSHIP ->
           () -> {
             LeaderElection election = balsa.election(name).campaign();
@@ -46,26 +44,20 @@ record BalsaClient(Balsa balsa) implements Client {
   }
 
   @Override
-  public Sender sender(Medium medium, String name, Scope scope) {
+  public Sender sender(Medium medium, String name, Closer scope) {
     return switch (medium) {
       case VALUE -> balsa.value(name, Integer.class)::set;
-      case MAP -> {
-        var map = balsa.map(name, Integer.class);
-        yield number -> map.put(KEY, number);
-      }
+      case MAP -> number -> balsa.map(name, Integer.class).put(KEY, number);
       case QUEUE, ACKNOWLEDGED_QUEUE -> balsa.queue(name, Integer.class)::put;
-      case DELAY_QUEUE -> {
-        var queue = balsa.queue(name, Integer.class);
-        yield number -> queue.put(number, Duration.ofMillis(DELAY_MILLIS));
-      }
+      case DELAY_QUEUE -> number -> balsa.queue(name, Integer.class).put(number, DELAY);
     };
   }
 
   @Override
-  public void receive(Medium medium, String name, IntConsumer listener, Scope scope) {
+  public void receive(Medium medium, String name, IntConsumer listener, Closer scope) {
     switch (medium) {
       case VALUE ->
-          scope.add(
+          scope.register(
               balsa.value(name, Integer.class).follow(value -> value.ifPresent(listener::accept))
                   ::close);
       case MAP -> {
@@ -77,22 +69,17 @@ record BalsaClient(Balsa balsa) implements Client {
                     listener.accept(put.value());
                   }
                 });
-        scope.add(subscription::close);
+        scope.register(subscription::close);
       }
-      case QUEUE, DELAY_QUEUE -> {
-        Callable<Integer> take = take(name);
-        scope.loop(() -> listener.accept(take.call()));
-      }
-      case ACKNOWLEDGED_QUEUE -> {
-        var queue = balsa.queue(name, Integer.class);
-        scope.loop(() -> {
-          try (Delivery<Integer> delivery = queue.receive()) {
-            listener.accept(delivery.value());
-            delivery.done();
-          }
-        });
-      }
+      case QUEUE, DELAY_QUEUE -> Client.loop(() -> listener.accept(take(name).call()), scope);
+      case ACKNOWLEDGED_QUEUE -> Client.loop(() -> acknowledge(name, listener), scope);
     }
+  }
+
+  private void acknowledge(String name, IntConsumer listener) throws InterruptedException {
+    Delivery<Integer> delivery = balsa.queue(name, Integer.class).receive();
+    listener.accept(delivery.value());
+    delivery.done();
   }
 
   @Override
@@ -101,9 +88,9 @@ record BalsaClient(Balsa balsa) implements Client {
   }
 
   @Override
-  public Callable<Integer> cachedRead(String name, Scope scope) {
+  public Callable<Integer> cachedRead(String name, Closer scope) {
     var cache = balsa.map(name, Integer.class).near(Duration.ofSeconds(1));
-    scope.add(cache::close);
+    scope.register(cache::close);
     return () -> cache.get(KEY);
   }
 

@@ -1,6 +1,9 @@
 package dev.balsa.bench.curator;
 
+import com.google.common.io.Closer;
+import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import java.util.function.IntConsumer;
 
 /** One instance of an application, which several threads share. */
@@ -9,7 +12,7 @@ interface Client extends AutoCloseable {
   int PERMITS = 3;
 
   /** The delay of an element in a delay queue. */
-  int DELAY_MILLIS = 10;
+  Duration DELAY = Duration.ofMillis(10);
 
   /** The recipes that a thread acquires and releases. */
   enum Claim {
@@ -46,17 +49,17 @@ interface Client extends AutoCloseable {
   /** Returns a task that adds 1 to a counter and returns the new value. */
   Callable<Long> increment(String name);
 
-  /** Returns a sender. What it has opened goes into the scope. */
-  Sender sender(Medium medium, String name, Scope scope) throws Exception;
+  /** Returns a sender, which may be used until the scope is closed. */
+  Sender sender(Medium medium, String name, Closer scope) throws Exception;
 
   /** Passes the numbers that are sent to a listener, until the scope is closed. */
-  void receive(Medium medium, String name, IntConsumer listener, Scope scope) throws Exception;
+  void receive(Medium medium, String name, IntConsumer listener, Closer scope) throws Exception;
 
   /** Returns a task that takes the head of a {@link Medium#QUEUE}. */
   Callable<Integer> take(String name);
 
   /** Returns a task that reads the number in a {@link Medium#MAP} from a local cache. */
-  Callable<Integer> cachedRead(String name, Scope scope) throws Exception;
+  Callable<Integer> cachedRead(String name, Closer scope) throws Exception;
 
   /** Closes a latch, and returns the task that opens it. */
   Task closeLatch(String name) throws Exception;
@@ -68,4 +71,16 @@ interface Client extends AutoCloseable {
 
   @Override
   void close();
+
+  /** Repeats a task in the background, until it throws or the scope interrupts it. */
+  static void loop(Task task, Closer scope) {
+    var loop =
+        new FutureTask<>(() -> {
+          while (true) {
+            task.run();
+          }
+        });
+    Thread.ofPlatform().daemon().start(loop);
+    scope.register(() -> loop.cancel(true));
+  }
 }

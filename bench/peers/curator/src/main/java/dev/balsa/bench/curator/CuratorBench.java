@@ -1,5 +1,6 @@
 package dev.balsa.bench.curator;
 
+import com.google.common.io.Closer;
 import dev.balsa.bench.curator.Deployment.Kind;
 import dev.balsa.bench.framework.Benchmark;
 import dev.balsa.bench.framework.Row;
@@ -8,8 +9,8 @@ import dev.balsa.core.Check;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.Executors;
 import org.apache.curator.framework.recipes.queue.DistributedQueue;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,6 +26,9 @@ import picocli.CommandLine.Option;
           + " per-round ratios. Takes about six minutes. Use an otherwise idle machine."
     })
 public final class CuratorBench extends Benchmark {
+  private static final List<String> NAMES =
+      Workload.ALL.stream().map(Workload::name).distinct().toList();
+
   @Option(
       names = "--threads",
       description = "Threads of each of the three clients, 1 to 1000 (default: ${DEFAULT-VALUE}).")
@@ -49,19 +53,10 @@ public final class CuratorBench extends Benchmark {
       names = "--workloads",
       paramLabel = "NAME",
       split = ",",
-      completionCandidates = Names.class,
-      description = "Recipes to measure: ${COMPLETION-CANDIDATES} (default: all).")
-  private List<String> names = Names.ALL;
-
-  /** Lists the names for the help. */
-  static final class Names implements Iterable<String> {
-    static final List<String> ALL = Workload.ALL.stream().map(Workload::name).distinct().toList();
-
-    @Override
-    public Iterator<String> iterator() {
-      return ALL.iterator();
-    }
-  }
+      description =
+          "Recipes to measure: lock, read-write-lock, semaphore, election, registration, counter,"
+              + " value, map, queue, barrier (default: all).")
+  private List<String> names = NAMES;
 
   private record Series(Workload workload, Kind system, Deployment deployment, Samples rates) {}
 
@@ -87,8 +82,8 @@ public final class CuratorBench extends Benchmark {
     if (!(seconds > 0 && warmUpSeconds >= 0)) {
       throw new IllegalArgumentException("--seconds must be positive, and --warm-up not negative");
     }
-    if (!Names.ALL.containsAll(names)) {
-      throw new IllegalArgumentException("--workloads accepts " + String.join(", ", Names.ALL));
+    if (!NAMES.containsAll(names)) {
+      throw new IllegalArgumentException("--workloads accepts " + String.join(", ", NAMES));
     }
     try (var curator = new Deployment();
         var client = new Deployment();
@@ -119,9 +114,11 @@ public final class CuratorBench extends Benchmark {
         progress(phase + ": " + series.system.title + ", " + series.workload.title());
         String name = "recipe" + Workload.ALL.indexOf(series.workload) + "-" + round;
         Duration time = ofSeconds(round > 0 ? seconds : warmUpSeconds);
-        try (var scope = new Scope()) {
+        try (var pool = Executors.newCachedThreadPool();
+            var scope = Closer.create()) {
+          scope.register(pool::shutdownNow);
           Client listener = series.deployment.clients().getLast();
-          var turn = new Turn(clientOfEachThread(series), listener, name, time, scope);
+          var turn = new Turn(clientOfEachThread(series), listener, name, time, pool, scope);
           double rate = series.workload.load().measure(turn);
           if (round > 0) {
             series.rates.add(round, rate);

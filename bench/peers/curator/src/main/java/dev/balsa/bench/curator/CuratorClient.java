@@ -1,8 +1,11 @@
 package dev.balsa.bench.curator;
 
+import static com.google.common.primitives.Ints.fromByteArray;
+import static com.google.common.primitives.Ints.toByteArray;
+
+import com.google.common.io.Closer;
 import dev.balsa.faults.LocalCluster;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -61,10 +64,7 @@ record CuratorClient(CuratorFramework curator) implements Client {
       case LOCK -> acquire(new InterProcessMutex(curator, path));
       case READ_LOCK -> acquire(new InterProcessReadWriteLock(curator, path).readLock());
       case WRITE_LOCK -> acquire(new InterProcessReadWriteLock(curator, path).writeLock());
-      case PERMIT -> {
-        var semaphore = new InterProcessSemaphoreV2(curator, path, PERMITS);
-        yield () -> semaphore.acquire()::close;
-      }
+      case PERMIT -> () -> new InterProcessSemaphoreV2(curator, path, PERMITS).acquire()::close;
       case LEADERSHIP ->
           () -> {
             var latch = new LeaderLatch(curator, path);
@@ -74,7 +74,8 @@ record CuratorClient(CuratorFramework curator) implements Client {
           };
       case REGISTRATION ->
           () -> {
-            var node = new PersistentNode(curator, CreateMode.EPHEMERAL, false, path, encode(1));
+            var node =
+                new PersistentNode(curator, CreateMode.EPHEMERAL, false, path, toByteArray(1));
             node.start();
             if (!node.waitForInitialCreate(LocalCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
               throw new IOException("Curator did not create " + path);
@@ -106,43 +107,39 @@ record CuratorClient(CuratorFramework curator) implements Client {
   }
 
   @Override
-  public Sender sender(Medium medium, String name, Scope scope) throws Exception {
+  public Sender sender(Medium medium, String name, Closer scope) throws Exception {
     String path = "/" + name;
     return switch (medium) {
       case VALUE -> sharedCount(path, scope)::setCount;
       case MAP -> {
-        curator.create().creatingParentsIfNeeded().forPath(path + KEY, encode(0));
-        yield number -> curator.setData().forPath(path + KEY, encode(number));
+        curator.create().creatingParentsIfNeeded().forPath(path + KEY, toByteArray(0));
+        yield number -> curator.setData().forPath(path + KEY, toByteArray(number));
       }
       case QUEUE -> {
         var queue = new SimpleDistributedQueue(curator, path);
-        yield number -> queue.offer(encode(number));
+        yield number -> queue.offer(toByteArray(number));
       }
       case ACKNOWLEDGED_QUEUE -> acknowledgedQueue(path, null, scope)::put;
       case DELAY_QUEUE -> {
         DistributedDelayQueue<Integer> queue = delayQueue(path, null, scope);
-        yield number -> queue.put(number, System.currentTimeMillis() + DELAY_MILLIS);
+        yield number -> queue.put(number, System.currentTimeMillis() + DELAY.toMillis());
       }
     };
   }
 
   @Override
-  public void receive(Medium medium, String name, IntConsumer listener, Scope scope)
+  public void receive(Medium medium, String name, IntConsumer listener, Closer scope)
       throws Exception {
     String path = "/" + name;
     switch (medium) {
       case VALUE -> sharedCount(path, scope).addListener(new Listener(listener));
-      case MAP ->
-          cache(path, scope)
-              .listenable()
-              .addListener(
-                  CuratorCacheListener.builder()
-                      .forChanges((_, node) -> listener.accept(decode(node.getData())))
-                      .build());
-      case QUEUE -> {
-        Callable<Integer> take = take(name);
-        scope.loop(() -> listener.accept(take.call()));
+      case MAP -> {
+        var changes =
+            CuratorCacheListener.builder()
+                .forChanges((_, node) -> listener.accept(fromByteArray(node.getData())));
+        cache(path, scope).listenable().addListener(changes.build());
       }
+      case QUEUE -> Client.loop(() -> listener.accept(take(name).call()), scope);
       case ACKNOWLEDGED_QUEUE -> acknowledgedQueue(path, new Listener(listener), scope);
       case DELAY_QUEUE -> delayQueue(path, new Listener(listener), scope);
     }
@@ -151,14 +148,14 @@ record CuratorClient(CuratorFramework curator) implements Client {
   @Override
   public Callable<Integer> take(String name) {
     var queue = new SimpleDistributedQueue(curator, "/" + name);
-    return () -> decode(queue.take());
+    return () -> fromByteArray(queue.take());
   }
 
   @Override
-  public Callable<Integer> cachedRead(String name, Scope scope) throws Exception {
+  public Callable<Integer> cachedRead(String name, Closer scope) throws Exception {
     CuratorCache cache = cache("/" + name, scope);
     String key = "/" + name + KEY;
-    return () -> decode(cache.get(key).orElseThrow().getData());
+    return () -> fromByteArray(cache.get(key).orElseThrow().getData());
   }
 
   @Override
@@ -187,62 +184,47 @@ record CuratorClient(CuratorFramework curator) implements Client {
     curator.getZookeeperClient().getZooKeeper().sync("/", (_, _, _) -> {}, null);
   }
 
-  private SharedCount sharedCount(String path, Scope scope) throws Exception {
+  private SharedCount sharedCount(String path, Closer scope) throws Exception {
     var count = new SharedCount(curator, path, 0);
-    count.start();
-    scope.add(count);
+    scope.register(count).start();
     return count;
   }
 
-  private CuratorCache cache(String path, Scope scope) throws Exception {
+  private CuratorCache cache(String path, Closer scope) throws Exception {
     sync();
     CuratorCache cache = CuratorCache.build(curator, path);
     var loaded = new CountDownLatch(1);
-    cache
-        .listenable()
-        .addListener(CuratorCacheListener.builder().forInitialized(loaded::countDown).build());
-    cache.start();
-    scope.add(cache);
+    var listener = CuratorCacheListener.builder().forInitialized(loaded::countDown).build();
+    cache.listenable().addListener(listener);
+    scope.register(cache).start();
     loaded.await();
     return cache;
   }
 
   private DistributedQueue<Integer> acknowledgedQueue(
-      String path, @Nullable Listener consumer, Scope scope) throws Exception {
-    var queue =
-        QueueBuilder.builder(curator, consumer, new Serializer(), path)
-            .lockPath(path + "-locks")
-            .buildQueue();
-    queue.start();
-    scope.add(queue);
+      String path, @Nullable Listener consumer, Closer scope) throws Exception {
+    var builder = QueueBuilder.builder(curator, consumer, new Serializer(), path);
+    var queue = builder.lockPath(path + "-locks").buildQueue();
+    scope.register(queue).start();
     return queue;
   }
 
   private DistributedDelayQueue<Integer> delayQueue(
-      String path, @Nullable Listener consumer, Scope scope) throws Exception {
+      String path, @Nullable Listener consumer, Closer scope) throws Exception {
     var queue = QueueBuilder.builder(curator, consumer, new Serializer(), path).buildDelayQueue();
-    queue.start();
-    scope.add(queue);
+    scope.register(queue).start();
     return queue;
-  }
-
-  private static byte[] encode(int number) {
-    return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
-  }
-
-  private static int decode(byte[] bytes) {
-    return ByteBuffer.wrap(bytes).getInt();
   }
 
   private record Serializer() implements QueueSerializer<Integer> {
     @Override
     public byte[] serialize(Integer number) {
-      return encode(number);
+      return toByteArray(number);
     }
 
     @Override
     public Integer deserialize(byte[] bytes) {
-      return decode(bytes);
+      return fromByteArray(bytes);
     }
   }
 

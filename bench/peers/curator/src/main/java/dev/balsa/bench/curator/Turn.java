@@ -1,5 +1,6 @@
 package dev.balsa.bench.curator;
 
+import com.google.common.io.Closer;
 import dev.balsa.bench.curator.Client.Claim;
 import dev.balsa.bench.curator.Client.Medium;
 import dev.balsa.bench.curator.Client.Sender;
@@ -13,6 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,8 +29,15 @@ import java.util.concurrent.atomic.LongAdder;
  * @param threads the client of each thread
  * @param listener another client than that of the first thread
  * @param name an unused name for the recipe
+ * @param scope closes the listeners and caches
  */
-record Turn(List<Client> threads, Client listener, String name, Duration time, Scope scope) {
+record Turn(
+    List<Client> threads,
+    Client listener,
+    String name,
+    Duration time,
+    ExecutorService pool,
+    Closer scope) {
   /** Long enough to observe a second holder, and short compared to a synced write. */
   private static final long HOLD_NANOS = 20_000;
 
@@ -189,7 +198,7 @@ record Turn(List<Client> threads, Client listener, String name, Duration time, S
 
   /** Throws at the first failure, for which the other tasks may wait forever. */
   private void runAll(List<Task> tasks) throws Exception {
-    var running = new ExecutorCompletionService<Task>(scope.threads);
+    var running = new ExecutorCompletionService<Task>(pool);
     for (Task task : tasks) {
       running.submit(() -> {
         task.run();

@@ -45,71 +45,39 @@ record Workload(String name, String title, Threads threads, Load load) {
     double measure(Turn turn) throws Exception;
   }
 
+  private static final Load LOCKING = turn -> turn.handovers(Claim.LOCK);
+
   static final List<Workload> ALL =
       List.of(
+          new Workload("lock", "lock handovers, three clients", MANY_EACH, LOCKING),
+          new Workload("lock", "lock handovers, one client", MANY_IN_ONE, LOCKING),
+          new Workload("lock", "lock handovers, one thread in each client", ONE_EACH, LOCKING),
+          new Workload("lock", "uncontended lock and unlock, one thread", ONE, grants(Claim.LOCK)),
           new Workload(
-              "lock",
-              "lock handovers, three clients",
-              MANY_EACH,
-              turn -> turn.handovers(Claim.LOCK)),
-          new Workload(
-              "lock",
-              "lock handovers, one client",
-              MANY_IN_ONE,
-              turn -> turn.handovers(Claim.LOCK)),
-          new Workload(
-              "lock",
-              "lock handovers, one thread in each client",
-              ONE_EACH,
-              turn -> turn.handovers(Claim.LOCK)),
-          new Workload(
-              "lock",
-              "uncontended lock and unlock, one thread",
-              ONE,
-              turn -> turn.grants(Claim.LOCK, 1)),
-          new Workload(
-              "read-write-lock",
-              "read-write lock grants, 1 writer in 4",
-              MANY_EACH,
-              Turn::readsAndWrites),
-          new Workload(
-              "semaphore",
-              "semaphore grants, 3 permits",
-              MANY_EACH,
-              turn -> turn.grants(Claim.PERMIT, Client.PERMITS)),
+              "read-write-lock", "reads and writes, 3 to 1", MANY_EACH, Turn::readsAndWrites),
+          new Workload("semaphore", "semaphore of 3 permits", MANY_EACH, grants(Claim.PERMIT)),
           new Workload(
               "election",
               "changes of the leader",
               ONE_EACH,
               turn -> turn.handovers(Claim.LEADERSHIP)),
-          new Workload(
-              "registration",
-              "registration and removal",
-              ONE,
-              turn -> turn.grants(Claim.REGISTRATION, 1)),
+          new Workload("registration", "registration and removal", ONE, grants(Claim.REGISTRATION)),
           new Workload("counter", "counter increments", MANY_EACH, Turn::increments),
-          new Workload(
-              "value",
-              "shared value, from a write to a listener",
-              ONE,
-              turn -> turn.deliveries(Medium.VALUE)),
-          new Workload(
-              "map", "map, from a put to a listener", ONE, turn -> turn.deliveries(Medium.MAP)),
+          new Workload("value", "from a value to a listener", ONE, deliveries(Medium.VALUE)),
+          new Workload("map", "from a map to a listener", ONE, deliveries(Medium.MAP)),
           new Workload("map", "reads from a local cache", ONE, Turn::cachedReads),
           new Workload("queue", "queue, put and take", MANY_EACH, Turn::putsAndTakes),
-          new Workload(
-              "queue", "queue, from a put to a taker", ONE, turn -> turn.deliveries(Medium.QUEUE)),
-          new Workload(
-              "queue",
-              "queue, with acknowledgments",
-              ONE,
-              turn -> turn.deliveries(Medium.ACKNOWLEDGED_QUEUE)),
-          new Workload(
-              "queue",
-              "queue, with a delay of 10 ms",
-              ONE,
-              turn -> turn.deliveries(Medium.DELAY_QUEUE)),
-          new Workload(
-              "barrier", "latch, closed and opened for the others", ONE_EACH, Turn::latches),
+          new Workload("queue", "from a queue to a taker", ONE, deliveries(Medium.QUEUE)),
+          new Workload("queue", "acknowledged queue", ONE, deliveries(Medium.ACKNOWLEDGED_QUEUE)),
+          new Workload("queue", "queue, 10 ms delay", ONE, deliveries(Medium.DELAY_QUEUE)),
+          new Workload("barrier", "latch, closed and opened", ONE_EACH, Turn::latches),
           new Workload("barrier", "double barrier, entered and left", ONE_EACH, Turn::barriers));
+
+  private static Load grants(Claim claim) {
+    return turn -> turn.grants(claim, claim == Claim.PERMIT ? Client.PERMITS : 1);
+  }
+
+  private static Load deliveries(Medium medium) {
+    return turn -> turn.deliveries(medium);
+  }
 }
