@@ -28,11 +28,11 @@ import dev.balsa.faults.workload.TextRequests;
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TlsSockets;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.Proxy;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,9 +40,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 
 /** A cluster that holds the store of the workloads, and the connections to it. */
 final class Store implements AutoCloseable {
@@ -86,7 +90,8 @@ final class Store implements AutoCloseable {
   private final Server server;
   private final Variant variant;
   private final BenchClients connections;
-  private final HttpClient http;
+  private final ExecutorService httpThreads = Executors.newCachedThreadPool();
+  private final SSLSocketFactory httpsSockets;
   private final List<Member> members = new ArrayList<>();
   private final List<Exchange<?>> streams = new ArrayList<>();
   private Optional<String> token = Optional.empty();
@@ -97,13 +102,7 @@ final class Store implements AutoCloseable {
     this.server = server;
     this.variant = variant;
     connections = new BenchClients(cluster);
-    http =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .proxy(HttpClient.Builder.NO_PROXY)
-            .sslContext(tls)
-            .executor(Runnable::run)
-            .build();
+    httpsSockets = tls.getSocketFactory();
     ClientSettings settings =
         BenchClients.SETTINGS
             .withRequestTimeout(null)
@@ -189,7 +188,7 @@ final class Store implements AutoCloseable {
   }
 
   private boolean hasTables() {
-    return !send(request("/metrics")).join().contains("\nbalsa_tables 0");
+    return !send("/metrics", new byte[0]).contains("\nbalsa_tables 0");
   }
 
   /** Closes the streams, and removes the leases, the written keys and the history. */
@@ -247,22 +246,29 @@ final class Store implements AutoCloseable {
 
   /** Sends JSON to the leader, and checks the body of the response. */
   CompletableFuture<?> post(String path, byte[] json, Predicate<String> isCorrect) {
-    return send(request(path).POST(BodyPublishers.ofByteArray(json)))
+    return CompletableFuture.supplyAsync(() -> send(path, json), httpThreads)
         .thenAccept(body -> KvLoad.check(isCorrect.test(body), body));
   }
 
-  private HttpRequest.Builder request(String path) {
-    HttpRequest.Builder request = HttpRequest.newBuilder(leader().url.resolve(path));
-    token.ifPresent(value -> request.header("Authorization", value));
-    return request;
-  }
-
-  private CompletableFuture<String> send(HttpRequest.Builder request) {
-    return http.sendAsync(request.build(), BodyHandlers.ofString(StandardCharsets.ISO_8859_1))
-        .thenApply(response -> {
-          KvLoad.check(response.statusCode() == 200, response.body());
-          return response.body();
-        });
+  /** The JDK's newer client would take more CPU time than the member. */
+  private String send(String path, byte[] body) {
+    try {
+      URLConnection http = leader().url.resolve(path).toURL().openConnection(Proxy.NO_PROXY);
+      if (http instanceof HttpsURLConnection https) {
+        https.setSSLSocketFactory(httpsSockets);
+      }
+      token.ifPresent(value -> http.setRequestProperty("Authorization", value));
+      if (body.length > 0) {
+        http.setRequestProperty("Content-Type", "application/json");
+        http.setDoOutput(true);
+        http.getOutputStream().write(body);
+      }
+      try (InputStream in = http.getInputStream()) {
+        return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   List<ProcessHandle> processes() throws IOException {
@@ -272,6 +278,6 @@ final class Store implements AutoCloseable {
   @Override
   public void close() {
     connections.close();
-    http.shutdownNow();
+    httpThreads.shutdownNow();
   }
 }
