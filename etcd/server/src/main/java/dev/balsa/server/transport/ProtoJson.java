@@ -1,18 +1,21 @@
 package dev.balsa.server.transport;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import com.google.protobuf.util.JsonFormat;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.balsa.core.Bytes;
-import dev.balsa.core.json.JsonWriter;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashSet;
-import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +33,6 @@ import tools.jackson.core.json.JsonFactory;
  * camel case names are also accepted, and unknown fields are ignored. Thread-safe.
  */
 public final class ProtoJson {
-  private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
-
   /** A JSON number, within bounds that keep its conversion cheap. */
   private static final Pattern NUMBER =
       Pattern.compile("-?(0|[1-9]\\d{0,40})(\\.\\d{1,40})?([eE][+-]?\\d{1,2})?");
@@ -55,46 +56,22 @@ public final class ProtoJson {
    * @throws InvalidProtocolBufferException if the input is not valid JSON for the message's type
    */
   void read(Bytes json, Message.Builder into) throws InvalidProtocolBufferException {
-    String text = utf8(json);
-    int end;
-    List<Replacement> replacements = new ArrayList<>();
-    // JsonFormat accepts malformed JSON and has no configurable depth limit, so Jackson goes first.
-    try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), text)) {
-      if (parser.nextToken() == null) {
-        return;
+    // protobuf's JsonFormat accepts much that etcd rejects, and builds a tree of the whole input.
+    try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), utf8(json))) {
+      if (parser.nextToken() != null) {
+        readMessage(parser, into);
       }
-      checkMessage(parser, into.getDescriptorForType(), replacements);
-      end = (int) parser.currentLocation().getCharOffset();
     } catch (JacksonException e) {
       String where =
           e.getLocation() == null ? "" : " at character " + e.getLocation().getCharOffset();
       throw new InvalidProtocolBufferException(
           "invalid JSON" + where + ": " + e.getOriginalMessage());
     }
-    String object = text.substring(0, end);
-    PARSER.merge(replacements.isEmpty() ? object : replace(object, replacements), into);
   }
 
-  /** New text for the characters from {@code start}, inclusive, to {@code end}, exclusive. */
-  private record Replacement(int start, int end, String text) {}
-
-  private static String replace(String text, List<Replacement> replacements) {
-    StringBuilder result = new StringBuilder(text.length());
-    int copied = 0;
-    for (Replacement each : replacements) {
-      result.append(text, copied, each.start()).append(each.text());
-      copied = each.end();
-    }
-    return result.append(text, copied, text.length()).toString();
-  }
-
-  /**
-   * Rejects input that {@link JsonFormat} accepts and etcd does not, such as repeated fields and
-   * values of the wrong type, and collects the values that it would misread.
-   */
-  private static void checkMessage(
-      JsonParser parser, Descriptor type, List<Replacement> replacements)
+  private static Message.Builder readMessage(JsonParser parser, Message.Builder into)
       throws InvalidProtocolBufferException {
+    Descriptor type = into.getDescriptorForType();
     if (!parser.isExpectedStartObjectToken()) {
       throw new InvalidProtocolBufferException("expected an object for " + type.getName());
     }
@@ -107,58 +84,76 @@ public final class ProtoJson {
       if (parser.nextToken() == JsonToken.VALUE_NULL || field == null) {
         parser.skipChildren();
       } else if (!field.isRepeated()) {
-        checkValue(parser, field, replacements);
+        OneofDescriptor oneof = field.getContainingOneof();
+        if (oneof != null && into.hasOneof(oneof)) {
+          throw new InvalidProtocolBufferException("more than one field of " + oneof.getName());
+        }
+        readValue(parser, into, field).ifPresent(value -> into.setField(field, value));
       } else if (parser.isExpectedStartArrayToken()) {
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-          checkValue(parser, field, replacements);
+          readValue(parser, into, field).ifPresent(value -> into.addRepeatedField(field, value));
         }
       } else {
         throw new InvalidProtocolBufferException("expected an array for " + field.getName());
       }
     }
+    return into;
   }
 
-  private static void checkValue(
-      JsonParser parser, FieldDescriptor field, List<Replacement> replacements)
+  /** Returns the value of a field, or empty for an unknown name of an enum's constant. */
+  private static Optional<Object> readValue(
+      JsonParser parser, Message.Builder parent, FieldDescriptor field)
       throws InvalidProtocolBufferException {
     if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-      checkMessage(parser, field.getMessageType(), replacements);
-    } else if (parser.currentToken().isStructStart()) {
+      return Optional.of(readMessage(parser, parent.newBuilderForField(field)).build());
+    }
+    if (parser.currentToken().isStructStart()) {
       throw new InvalidProtocolBufferException("expected a single value for " + field.getName());
-    } else {
-      int start = (int) parser.currentTokenLocation().getCharOffset();
-      String value = parser.getString();
-      boolean quoted = parser.hasToken(JsonToken.VALUE_STRING);
-      String meant = quoted ? meaning(field, value) : value;
-      if (!isValid(field, parser.currentToken(), meant)) {
-        throw new InvalidProtocolBufferException("invalid value for " + field.getName());
-      }
-      if (!meant.equals(value)) {
-        int end = (int) parser.currentLocation().getCharOffset();
-        replacements.add(new Replacement(start, end, JsonWriter.quoted(meant)));
-      }
+    }
+    try {
+      return Optional.ofNullable(scalar(field, parser.currentToken(), parser.getString()));
+    } catch (IllegalArgumentException | ArithmeticException e) {
+      throw new InvalidProtocolBufferException("invalid value for " + field.getName());
     }
   }
 
-  /** Returns the string that {@link JsonFormat} reads as etcd reads the given one. */
-  private static String meaning(FieldDescriptor field, String value) {
-    return switch (field.getJavaType()) {
-      case BYTE_STRING -> value.replace("\n", "").replace("\r", "");
-      // Both ignore an unknown name, but only JsonFormat accepts a number in quotes.
-      case ENUM -> field.getEnumType().findValueByName(value) == null ? "" : value;
-      default -> value;
+  private static @Nullable Object scalar(FieldDescriptor field, JsonToken token, String text) {
+    boolean isQuoted = token == JsonToken.VALUE_STRING;
+    return switch (field.getType()) {
+      case BOOL -> valid(token.isBoolean(), token == JsonToken.VALUE_TRUE);
+      case BYTES -> base64(valid(isQuoted, text));
+      case STRING -> valid(isQuoted && StandardCharsets.UTF_8.newEncoder().canEncode(text), text);
+      case ENUM ->
+          isQuoted
+              ? field.getEnumType().findValueByName(text)
+              : field
+                  .getEnumType()
+                  .findValueByNumberCreatingIfUnknown(integer(text).intValueExact());
+      case INT32 -> integer(text).intValueExact();
+      case INT64 -> integer(text).longValueExact();
+      case UINT32 -> Integer.parseUnsignedInt(integer(text).toString());
+      case UINT64 -> Long.parseUnsignedLong(integer(text).toString());
+      default -> throw new IllegalStateException("the API has no field like " + field);
     };
   }
 
-  private static boolean isValid(FieldDescriptor field, JsonToken token, String value) {
-    return switch (field.getJavaType()) {
-      case BOOLEAN -> token.isBoolean();
-      case BYTE_STRING -> token == JsonToken.VALUE_STRING;
-      case STRING ->
-          token == JsonToken.VALUE_STRING && StandardCharsets.UTF_8.newEncoder().canEncode(value);
-      case ENUM -> !token.isBoolean();
-      default -> NUMBER.matcher(value).matches();
-    };
+  private static BigInteger integer(String text) {
+    return new BigDecimal(valid(NUMBER.matcher(text).matches(), text)).toBigIntegerExact();
+  }
+
+  /** As in etcd, both alphabets are accepted, padding is optional, and line breaks are ignored. */
+  private static ByteString base64(String text) {
+    boolean isUrlSafe = text.contains("-") || text.contains("_");
+    Base64.Decoder decoder = isUrlSafe ? Base64.getUrlDecoder() : Base64.getDecoder();
+    return UnsafeByteOperations.unsafeWrap(
+        decoder.decode(text.replace("\n", "").replace("\r", "")));
+  }
+
+  private static <T> T valid(boolean isValid, T value) {
+    if (!isValid) {
+      throw new IllegalArgumentException();
+    }
+    return value;
   }
 
   private static @Nullable FieldDescriptor field(Descriptor type, String name) {
