@@ -17,8 +17,9 @@ final class CommitNotice {
     sentDurable = Math.max(sentDurable, index);
   }
 
-  boolean hasCommit(long commitIndex) {
-    return sentCommit >= commitIndex;
+  /** Returns whether something that was sent lets the follower commit up to the index. */
+  boolean covers(long index) {
+    return Math.max(sentCommit, sentDurable) >= index;
   }
 
   /** Records that a client of the follower is waiting for the entry at the index to commit. */
@@ -36,6 +37,6 @@ final class CommitNotice {
    * index, because nothing that was sent lets the follower commit as far.
    */
   boolean needs(long index) {
-    return Math.max(sentCommit, sentDurable) < Math.min(awaitedIndex, index);
+    return !covers(Math.min(awaitedIndex, index));
   }
 }

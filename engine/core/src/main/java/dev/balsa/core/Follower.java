@@ -10,8 +10,8 @@ final class Follower implements Role {
   /*
    * Implementation note: responses. New entries are written first, and their acknowledgment is
    * attached to that write. The leader needs responses even when the disk is slow, so a request
-   * that starts a new round or contains no new entries gets an immediate response, which covers the
-   * entries that are both verified and durable.
+   * that starts a new round or may be a probe gets an immediate response, which covers the entries
+   * that are both verified and durable.
    *
    * promisedIndex is the highest index in any response that was sent or attached to a write.
    * Entries can be verified while they are still being written for an earlier leader. No response
@@ -116,7 +116,8 @@ final class Follower implements Role {
     boolean isNew = taken > known;
     state.commitTo(Math.min(request.leaderCommit(), verifiedIndex));
     respondWithWrite |= isNew;
-    responseDue = true;
+    // A durable index is never sent with a probe, so by itself it asks for nothing.
+    responseDue |= request.durableIndex() == 0 || !request.entries().isEmpty();
     respondNow |= request.round() > echoedRound;
     echoedRound = Math.max(echoedRound, request.round());
     latestPrevLogIndex = request.prevLogIndex();

@@ -129,9 +129,9 @@ final class Progress {
     return probeWanted || sentRound < round;
   }
 
-  /** Returns whether the follower has been sent all committed entries but not the commit index. */
+  /** Returns whether the follower has been sent all committed entries but cannot commit them. */
   boolean lacksCommit(long commitIndex) {
-    return isStreaming() && !notice.hasCommit(commitIndex) && nextIndex > commitIndex;
+    return isStreaming() && !notice.covers(commitIndex) && nextIndex > commitIndex;
   }
 
   void sentEmpty(long round, long commitIndex) {

@@ -140,6 +140,20 @@ final class ProgressTracker {
   }
 
   /**
+   * Lets all followers wait for the commit index, and for what any of them waits for. Other entries
+   * are left out, because announcing them as durable would make reads wait for them.
+   */
+  void allAwait(long commitIndex) {
+    long index = commitIndex;
+    for (int i = 0; i < size(); i++) {
+      index = Math.max(index, at(i).notice().awaitedIndex());
+    }
+    for (int i = 0; i < size(); i++) {
+      at(i).notice().awaits(index);
+    }
+  }
+
+  /**
    * Stops tracking removed members once they have received the commit of their removal, or an
    * election timeout after that commit.
    */

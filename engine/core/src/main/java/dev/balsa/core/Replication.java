@@ -13,8 +13,8 @@ final class Replication {
    * so a stream of writes needs no extra messages. If nothing is sent within a short delay, an
    * empty AppendEntries carries it, for the benefit of follower reads. A follower whose clients are
    * waiting for a commit receives it immediately. If that follower and the leader are a quorum, it
-   * receives the leader's durable index, which is known a round trip earlier
-   * (docs/design/consensus.md#commits-at-a-follower).
+   * receives the leader's durable index, which is known a round trip earlier. While commits are
+   * prompt, all followers count as waiting (docs/design/consensus.md#commits-at-a-follower).
    */
 
   /** The maximum time that a commit index waits to be piggybacked. */
@@ -32,6 +32,7 @@ final class Replication {
   private final State state;
   private final RaftLog log;
   private final DiskSpaceRules space;
+  private final PromptCommits promptCommits;
   private boolean commitWaits;
   private long commitDeadlineNanos;
   private long announcedDurableIndex;
@@ -40,6 +41,7 @@ final class Replication {
     this.state = state;
     this.space = space;
     this.log = state.log();
+    this.promptCommits = new PromptCommits(state.settings().promptCommitsMax(), COMMIT_DELAY_NANOS);
   }
 
   /**
@@ -49,6 +51,9 @@ final class Replication {
    * @param uncommittedBytes the size of the leader's uncommitted entries
    */
   void replicate(ProgressTracker followers, long round, boolean sendCommit, long uncommittedBytes) {
+    if (promptCommits.update(state.nowNanos(), state.commitIndex(), log.lastIndex())) {
+      followers.allAwait(state.commitIndex());
+    }
     boolean commitDue = sendCommit || (commitWaits && state.nowNanos() - commitDeadlineNanos >= 0);
     boolean someLackCommit = false;
     // Entries that are read ahead borrow the memory that the uncommitted ones leave unused.

@@ -24,6 +24,9 @@ package dev.balsa.core;
  * @param unsyncedBytesMax the size of the entries that are not yet on a leader's own disk, above
  *     which it waits for that disk before it applies committed entries (dissertation §10.2.1). 0 to
  *     1 GiB; the default is 8 MiB. With 0, it always waits
+ * @param promptCommitsMax the most commits in a row that a leader reports to all followers
+ *     immediately, before it tests whether its next entries would carry them in time. 0 to
+ *     1,000,000; the default is 255. With 0, each commit waits for them for up to 1 ms
  */
 public record Settings(
     int electionTimeoutMillis,
@@ -35,7 +38,8 @@ public record Settings(
     long recentBytesMax,
     int readsMax,
     int priority,
-    long unsyncedBytesMax) {
+    long unsyncedBytesMax,
+    int promptCommitsMax) {
   /** The highest priority, which is also the default. */
   public static final int PRIORITY_MAX = 10;
 
@@ -55,7 +59,8 @@ public record Settings(
           /* recentBytesMax= */ 64 * MIB,
           /* readsMax= */ 100_000,
           PRIORITY_MAX,
-          /* unsyncedBytesMax= */ 8 * MIB);
+          /* unsyncedBytesMax= */ 8 * MIB,
+          /* promptCommitsMax= */ 255);
 
   /**
    * Validates the settings.
@@ -73,11 +78,12 @@ public record Settings(
     Check.range("readsMax", readsMax, 1, 1_000_000);
     Check.range("priority", priority, 1, PRIORITY_MAX);
     Check.range("unsyncedBytesMax", unsyncedBytesMax, 0, GIB);
+    Check.range("promptCommitsMax", promptCommitsMax, 0, 1_000_000);
   }
 
   /**
    * Creates settings that follow Figure 2: the default priority, and a leader that applies only
-   * what is on its own disk.
+   * what is on its own disk and piggybacks its commit index.
    */
   public Settings(
       int electionTimeoutMillis,
@@ -98,6 +104,7 @@ public record Settings(
         recentBytesMax,
         readsMax,
         PRIORITY_MAX,
+        0,
         0);
   }
 
@@ -113,11 +120,21 @@ public record Settings(
         recentBytesMax,
         readsMax,
         newPriority,
-        unsyncedBytesMax);
+        unsyncedBytesMax,
+        promptCommitsMax);
   }
 
   /** Returns a copy with the given {@link #unsyncedBytesMax}. */
   public Settings withUnsyncedBytes(long newUnsyncedBytesMax) {
+    return withShortcuts(newUnsyncedBytesMax, promptCommitsMax);
+  }
+
+  /** Returns a copy with the given {@link #promptCommitsMax}. */
+  public Settings withPromptCommits(int newPromptCommitsMax) {
+    return withShortcuts(unsyncedBytesMax, newPromptCommitsMax);
+  }
+
+  private Settings withShortcuts(long unsynced, int prompt) {
     return new Settings(
         electionTimeoutMillis,
         heartbeatMillis,
@@ -128,7 +145,8 @@ public record Settings(
         recentBytesMax,
         readsMax,
         priority,
-        newUnsyncedBytesMax);
+        unsynced,
+        prompt);
   }
 
   /** Returns a copy with the given maximum sizes of a command and of the uncommitted entries. */
@@ -157,7 +175,8 @@ public record Settings(
         recent,
         readsMax,
         priority,
-        unsyncedBytesMax);
+        unsyncedBytesMax,
+        promptCommitsMax);
   }
 
   /** Returns a copy with the given election timeout and heartbeat interval. */
@@ -172,6 +191,7 @@ public record Settings(
         recentBytesMax,
         readsMax,
         priority,
-        unsyncedBytesMax);
+        unsyncedBytesMax,
+        promptCommitsMax);
   }
 }

@@ -112,6 +112,105 @@ class CommitPropagationTest {
     assertThat(server.receive(ok(2, 1, 2, 2, 1))).containsExactly("read-ready #3 at=2");
   }
 
+  @Test
+  void sendsNoCommitIndexThatTheDurableIndexHasCovered() {
+    OneServer server = OneServer.of(3).settled();
+    server.elapse(1);
+    server.on(new Event.Propose(1, List.of(Bytes.utf8("x")), 3));
+    server.persisted();
+    server.receive(ok(3, 1, 1, 1, 2));
+    assertThat(server.elapse(1))
+        .containsExactly("send AppendEntries 1->2 term=1 prev=2/1 commit=2 round=1 match=1");
+  }
+
+  @Test
+  void followerAnswersAProbeButNotADurableIndexAlone() {
+    OneServer follower = OneServer.inTerm(2, HardState.NONE, 3, 1);
+    follower.receive(durable(1, 1, 0, entry(2, 2)));
+    follower.persisted();
+    assertThat(follower.receive(durable(2, 2, 2)))
+        .contains("commit 2")
+        .noneMatch(line -> line.startsWith("send"));
+    assertThat(follower.receive(durable(2, 2, 0))).singleElement().asString().contains("match=2");
+    assertThat(follower.receive(durable(1, 1, 2, entry(2, 2)))).hasSize(1);
+  }
+
+  @Test
+  void writesAfterPausesAreReportedImmediately() {
+    OneServer server = prompting();
+    for (int i = 0; i < 20; i++) {
+      server.elapse(1);
+      assertThat(writeIsPrompt(server)).isTrue();
+    }
+  }
+
+  @Test
+  void clientThatWaitsForFollowersIsDelayedOnceInEachRun() {
+    OneServer server = prompting();
+    assertThat(writes(server, 30, true)).isEqualTo(".!.!!!.!!!!!!!.!!!!!!!.!!!!!!!");
+  }
+
+  @Test
+  void streamOfWritesEndsThePromptCommitsAndMakesTheNextRunShort() {
+    OneServer server = prompting();
+    writes(server, 15, true);
+    assertThat(writes(server, 12, false)).isEqualTo("!!!!!!!.....");
+    server.elapse(1);
+    assertThat(writes(server, 4, false)).isEqualTo("!...");
+  }
+
+  @Test
+  void slowWriteIsNoPause() {
+    OneServer server = prompting();
+    server.propose(1, "x");
+    server.propose(2, "y");
+    server.persisted();
+    server.receive(ok(2, 1, 1, 1, 2));
+    server.elapse(1);
+    assertThat(server.receive(ok(2, 1, 1, 2, 3))).containsExactly("commit 3");
+  }
+
+  @Test
+  void promptCommitsAnnounceOnlyForwardedEntriesAsDurable() {
+    OneServer server = prompting();
+    server.elapse(1);
+    server.on(new Event.Propose(1, List.of(Bytes.utf8("x")), 3));
+    server.propose(2, "y");
+    assertThat(server.persisted())
+        .containsExactly(
+            "send AppendEntries 1->2 term=1 prev=3/1 commit=1 round=1 match=1 durable=2",
+            "send AppendEntries 1->3 term=1 prev=3/1 commit=1 round=1 match=1 durable=2");
+  }
+
+  private static OneServer prompting() {
+    return OneServer.with(OneServer.SETTINGS.withTimes(1000, 300).withPromptCommits(7), 3)
+        .wait(2000)
+        .settled();
+  }
+
+  /** Returns '!' for each write whose commit is prompt, and '.' for each other one. */
+  private static String writes(OneServer server, int count, boolean waitsForFollowers) {
+    StringBuilder commits = new StringBuilder();
+    for (int i = 0; i < count; i++) {
+      boolean isPrompt = writeIsPrompt(server);
+      commits.append(isPrompt ? '!' : '.');
+      if (waitsForFollowers && !isPrompt) {
+        server.elapse(1);
+      }
+    }
+    return commits.toString();
+  }
+
+  /** Commits a write, and returns whether both followers are told in the same turn. */
+  private static boolean writeIsPrompt(OneServer server) {
+    long index = server.raft().lastIndex() + 1;
+    server.propose(index, "x");
+    server.persisted();
+    List<String> effects =
+        server.receive(ok(2, 1, 1, index - 1, index), ok(3, 1, 1, index - 1, index));
+    return effects.stream().filter(line -> line.contains("commit=" + index)).count() == 2;
+  }
+
   /** Returns a request of leader 2 in term 2 that commits nothing. */
   private static Message durable(long prev, long prevTerm, long durableIndex, Entry... entries) {
     return new Message.AppendEntries(

@@ -73,9 +73,13 @@ final class RaftOptions {
     long quotaBytes = Math.min(base.store().storeBytesMax(), Runtime.getRuntime().maxMemory() / 4);
     return base.withSnapshots(base.snapshots().withLog(snapshotEveryBytes, snapshotKeptBytes))
         .withStore(base.store().withStoreBytesMax(quotaBytes))
-        // As in Figure 2, a node applies only the entries in its own log on disk.
+        // As in Figure 2, a node applies only the entries in its own log on disk, and a
+        // later message carries the commit index.
         .withConsensus(
-            base.consensus().withTimes(electionMillis, heartbeatMillis).withUnsyncedBytes(0))
+            base.consensus()
+                .withTimes(electionMillis, heartbeatMillis)
+                .withUnsyncedBytes(0)
+                .withPromptCommits(0))
         // Stopping a lab node simulates a crash, so disable leadership transfer.
         .withNode(
             base.node()

@@ -13,7 +13,7 @@ import java.util.Map;
 /**
  * A leader announces commits to each member that has been sent the whole log: within a millisecond,
  * or in the same turn if a client of that member is waiting (docs/design/consensus.md#replication).
- * A durable index that covers the client's entry replaces the second announcement.
+ * A durable index that covers an entry replaces its announcement.
  */
 final class CommitsAreAnnounced implements Property {
   /*
@@ -130,11 +130,12 @@ final class CommitsAreAnnounced implements Property {
     follower.installIndex = 0;
     follower.askedIndex = request.prevLogIndex();
     follower.sentIndex = request.prevLogIndex() + request.entries().size();
-    follower.toldIndex = request.leaderCommit();
+    follower.toldIndex =
+        Math.max(follower.toldIndex, Math.max(request.leaderCommit(), request.durableIndex()));
     if (follower.toldIndex >= follower.untoldIndex) {
       follower.untoldIndex = 0;
     }
-    if (Math.max(follower.toldIndex, request.durableIndex()) >= follower.awaitedIndex) {
+    if (follower.toldIndex >= follower.awaitedIndex) {
       follower.awaitedIndex = 0;
     }
   }

@@ -4,18 +4,34 @@ import dev.balsa.core.Effect;
 import dev.balsa.core.Message;
 import dev.balsa.core.RarePath;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A server responds to each RequestVote and AppendEntries in the same turn (Figure 2, receivers).
  * It may omit the response only to a candidate that would disrupt an active leader (dissertation
- * §4.2.3), or while its vote is being persisted, and it must report a rare path when it does.
+ * §4.2.3), or while its vote is being persisted, and it must report a rare path when it does. An
+ * AppendEntries that only announces a durable index is no request.
  */
 final class EveryRequestGetsResponse implements Property {
   private final List<Message> requests = new ArrayList<>();
 
+  /** For each member, the AppendEntries that began its latest round. */
+  private final Map<Long, Message.AppendEntries> latest = new HashMap<>();
+
   @Override
   public void hearing(MemberObservation member, Message message, long nowNanos) {
+    if (message instanceof Message.AppendEntries append) {
+      Message.AppendEntries known = latest.get(member.id);
+      if (known == null
+          || known.term() < append.term()
+          || (known.term() == append.term() && known.round() < append.round())) {
+        latest.put(member.id, append);
+      } else if (append.durableIndex() > 0 && append.entries().isEmpty()) {
+        return;
+      }
+    }
     if (message instanceof Message.RequestVote
         || message instanceof Message.PreVote
         || message instanceof Message.AppendEntries) {
