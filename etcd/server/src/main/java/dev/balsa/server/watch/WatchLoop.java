@@ -30,6 +30,9 @@ public final class WatchLoop {
   /** The time after which a step lets the event loop serve its sockets. */
   private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
+  /** How long streams without watchers, which Balsa's client keeps open, retain an old view. */
+  private static final long UNWATCHED_MILLIS = 100;
+
   volatile Counts counts = new Counts(0, 0, 0);
 
   private final EventExecutor executor;
@@ -95,18 +98,28 @@ public final class WatchLoop {
 
   void wake() {
     if (!woken.getAndSet(true)) {
-      try {
-        executor.execute(this::step);
-      } catch (RejectedExecutionException serverStopped) {
-        store.removeListener(listener);
-      }
+      unlessStopped(() -> executor.execute(this::step));
+    }
+  }
+
+  private void unlessStopped(Runnable submission) {
+    try {
+      submission.run();
+    } catch (RejectedExecutionException serverStopped) {
+      store.removeListener(listener);
     }
   }
 
   /** Called on the applier thread. */
   private void published(StoreView view) {
-    if (views.add(view)) {
+    if (!views.add(view)) {
+      return;
+    }
+    // The step that counts a new watcher examines the queue afterward, so it misses no view.
+    if (counts.watchers > 0) {
       wake();
+    } else {
+      unlessStopped(() -> executor.schedule(this::wake, UNWATCHED_MILLIS, TimeUnit.MILLISECONDS));
     }
   }
 
