@@ -9,6 +9,9 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class Queues {
   final Map<Bytes, IdleConsumers> idleConsumers = new ConcurrentHashMap<>();
 
+  /** The number of threads that are removing an element, for each queue that has any. */
+  final Map<Bytes, Integer> takers = new ConcurrentHashMap<>();
+
   /** Orders the elements that this instance has delayed. */
   final AtomicLong delayedElements = new AtomicLong();
 }

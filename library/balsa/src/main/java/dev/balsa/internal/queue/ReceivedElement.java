@@ -9,6 +9,7 @@ import dev.balsa.internal.data.TransactionalDelivery;
 import dev.balsa.internal.holds.GrantedLease;
 import dev.balsa.internal.holds.KeyCache;
 import dev.balsa.internal.holds.LeasedKey;
+import dev.balsa.internal.holds.RecipeContext;
 import dev.balsa.internal.requests.ExpiryLeases;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.PendingResult;
@@ -41,6 +42,18 @@ public final class ReceivedElement<T> extends LeasedKey
   private static final Duration BACKOFF_MIN = Duration.ofSeconds(1);
   private static final int BACKOFF_DOUBLINGS_MAX = 6;
 
+  /** Nobody waits for a marker, so a short delivery needs no watch. */
+  private static final class Marker extends KeyCache {
+    Marker(RecipeContext context, Bytes key) {
+      super(context, RangeRequest.of(key));
+    }
+
+    @Override
+    protected Contention contention() {
+      return Contention.NONE;
+    }
+  }
+
   private final DelayedElements delayed;
   private final KeyValue element;
   private final Codec<T> codec;
@@ -67,7 +80,7 @@ public final class ReceivedElement<T> extends LeasedKey
     long revision = element.modRevision();
     Bytes key = take.marker(element.key());
     KeyValue marker = new KeyValue(key, take.holder(), revision, revision, 1, lease.id());
-    try (KeyCache cache = new KeyCache(delayed.context(), RangeRequest.of(key))) {
+    try (KeyCache cache = new Marker(delayed.context(), key)) {
       ReceivedElement<T> delivery = new ReceivedElement<>(delayed, cache, lease, element, codec);
       cache.offer(revision, new RangeResponse(revision, List.of(marker), false, 1));
       delivery.watch();

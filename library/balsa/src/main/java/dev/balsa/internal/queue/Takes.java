@@ -1,6 +1,7 @@
 package dev.balsa.internal.queue;
 
 import dev.balsa.codec.Codec;
+import dev.balsa.core.Bytes;
 import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RejectedException.Reason;
@@ -8,6 +9,7 @@ import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.kv.requests.KeyValue;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Removes elements from a queue, but only after decoding them. Thread-safe. */
@@ -40,7 +42,19 @@ final class Takes<T> {
     return consumer.await(this::attempt, /* readsHead= */ remaining == 0, deadline);
   }
 
+  /** Ignores the head if another thread of the instance is already competing for it. */
   private @Nullable T attempt(@Nullable KeyValue head) throws InterruptedException {
+    Map<Bytes, Integer> takers = consumer.queues().takers;
+    Bytes queue = consumer.keys().prefix();
+    boolean isAlone = takers.merge(queue, 1, Integer::sum) == 1;
+    try {
+      return remove(isAlone ? head : null);
+    } finally {
+      takers.computeIfPresent(queue, (same, count) -> count == 1 ? null : count - 1);
+    }
+  }
+
+  private @Nullable T remove(@Nullable KeyValue head) throws InterruptedException {
     if (consumer.context().state().isStopped()) {
       consumer.context().state().requireOpen();
     }
