@@ -84,7 +84,14 @@ public final class Commands {
   }
 
   static Bytes encode(Command command) {
-    ByteWriter out = new ByteWriter(RequestCodec.sizeHint(command.request()));
+    Bytes header = header(command);
+    ByteWriter out = new ByteWriter(header.length() + RequestCodec.sizeHint(command.request()));
+    RequestCodec.write(command.request(), out.raw(header));
+    return out.written();
+  }
+
+  private static Bytes header(Command command) {
+    ByteWriter out = new ByteWriter(64);
     Origin origin = command.origin();
     if (origin.address().isEmpty()) {
       out.octet(command.level());
@@ -100,7 +107,6 @@ public final class Commands {
     out.varint(command.memoryQuotaBytes());
     out.varint(command.waiterId());
     AuthCodec.writeCaller(command.caller(), out);
-    RequestCodec.write(command.request(), out);
     return out.written();
   }
 

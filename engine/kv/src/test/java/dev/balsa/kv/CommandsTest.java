@@ -7,8 +7,13 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.MalformedBytesException;
 import dev.balsa.kv.codec.Command;
+import dev.balsa.kv.codec.Origin;
+import dev.balsa.kv.requests.Caller;
+import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.testing.FaultsTest;
@@ -153,6 +158,29 @@ class CommandsTest {
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> Commands.decode(Bytes.wrap(new byte[] {5, 0, 1})))
         .withMessageContaining("has level 5, which this version does not support");
+  }
+
+  /** An array that had to grow would be twice as large, and the log's cache would retain it. */
+  @Test
+  void largeValueIsEncodedIntoAnArrayOfItsOwnSize() {
+    Random random = new Random(1);
+    for (int i = 0; i < 200; i++) {
+      Bytes key = Bytes.wrap(new byte[random.nextInt(1, 500)]);
+      Bytes value = Bytes.wrap(new byte[random.nextInt(10_000, 100_000)]);
+      PutRequest put = PutRequest.of(key, value).withLease(random.nextLong());
+      Compare same =
+          new Compare(key, Bytes.EMPTY, Compare.Relation.EQUAL, Compare.Target.VALUE, 0, value);
+      Request txn = new TxnRequest(List.of(same), List.of(put), List.of(RangeRequest.of(key)));
+      Bytes encoded =
+          Commands.encode(
+              ClusterLevel.FIRST,
+              random.nextBoolean() ? put : txn,
+              StoreLimits.DEFAULT,
+              new Caller.Named("u".repeat(random.nextInt(1, 100))),
+              random.nextLong(),
+              new Origin("192.0.2.1", "c".repeat(random.nextInt(200))));
+      assertThat(encoded.sharedArray().length - encoded.length()).isLessThan(200);
+    }
   }
 
   @Test

@@ -31,18 +31,32 @@ public final class RequestCodec {
 
   private RequestCodec() {}
 
+  /** Returns a size that the encoding rarely exceeds, because a larger one is copied again. */
   public static int sizeHint(Request request) {
     return switch (request) {
-      case PutRequest put -> 48 + put.key().length() + put.value().length();
+      case PutRequest put -> 24 + put.key().length() + put.value().length();
       case PutSequentialRequest put -> 48 + put.prefix().length() + put.value().length();
       case TakeRequest take ->
           48 + take.prefix().length() + take.markerPrefix().length() + take.holder().length();
       case AddRequest add -> 32 + add.key().length();
       case RangeRequest range -> 64 + range.key().length() + range.rangeEnd().length();
       case DeleteRangeRequest delete -> 32 + delete.key().length() + delete.rangeEnd().length();
-      case TxnRequest ignored -> 256;
+      case TxnRequest txn -> sizeHint(txn);
       case ControlRequest ignored -> 64;
     };
+  }
+
+  private static int sizeHint(TxnRequest txn) {
+    int bytes = 16;
+    for (Compare compare : txn.compare()) {
+      bytes += 32 + compare.key().length() + compare.rangeEnd().length() + compare.value().length();
+    }
+    for (List<RequestOp> ops : List.of(txn.success(), txn.failure())) {
+      for (Request op : ops) {
+        bytes += sizeHint(op);
+      }
+    }
+    return bytes;
   }
 
   public static void write(Request request, ByteWriter out) {

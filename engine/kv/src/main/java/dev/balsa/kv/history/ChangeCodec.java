@@ -5,7 +5,9 @@ import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.table.TableCursor;
+import dev.balsa.kv.table.TableWriter;
 import dev.balsa.kv.table.TolerantScan.Row;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** Converts between a change and an entry of a change table. */
@@ -47,6 +49,26 @@ final class ChangeCodec {
 
   /** Returns the entry of a change. Only its new pair must have a value. */
   static Row row(Change change) {
+    KeyValue after = change.after();
+    return new Row(
+        address(change.revision(), change.sub()),
+        change.sizeBytes(),
+        payload(change),
+        after == null ? Bytes.EMPTY : after.value());
+  }
+
+  /** Appends the {@link #row} of a change to a table, without copying its value. */
+  static void write(Change change, TableWriter table) throws IOException {
+    KeyValue after = change.after();
+    if (after == null) {
+      table.add(row(change));
+    } else {
+      table.add(
+          address(change.revision(), change.sub()), change.sizeBytes(), payload(change), after);
+    }
+  }
+
+  private static Bytes payload(Change change) {
     KeyValue before = change.before();
     KeyValue after = change.after();
     ByteWriter payload = new ByteWriter(ENTRY_BYTES + change.key().length());
@@ -57,11 +79,7 @@ final class ChangeCodec {
     if (before != null) {
       write(before, payload.varint(change.revision() - before.modRevision()).varint(before.sub()));
     }
-    return new Row(
-        address(change.revision(), change.sub()),
-        change.sizeBytes(),
-        payload.written(),
-        after == null ? Bytes.EMPTY : after.value());
+    return payload.written();
   }
 
   private static void write(KeyValue pair, ByteWriter out) {

@@ -48,7 +48,7 @@ final class ChangeSpill implements FileJob {
       TableWriter writer = table != null ? table : startTable(all, out);
       table = writer;
       Change change = all.get(position++);
-      writer.add(ChangeCodec.row(change));
+      ChangeCodec.write(change, writer);
       bytes += entryBytes(change);
       remainingBytes -= entryBytes(change);
       if (position == tableEnd) {

@@ -3,11 +3,13 @@ package dev.balsa.kv.table;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
+import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.log.Crc32c;
 import dev.balsa.log.statefiles.NewFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,19 @@ public final class TableWriter {
 
     Level(Bytes separator) {
       this.separator = separator;
+    }
+  }
+
+  /** The bytes of a value or block, in at least one chunk, with their length and checksum. */
+  private record Contents(List<Bytes> chunks, int length, int crc) {
+    static Contents of(Bytes bytes) {
+      return new Contents(List.of(bytes), bytes.length(), Crc32c.of(bytes));
+    }
+
+    static Contents of(KeyValue pair) {
+      Bytes[] chunks = new Bytes[pair.valueChunkCount()];
+      Arrays.setAll(chunks, pair::valueChunk);
+      return new Contents(Arrays.asList(chunks), pair.valueLength(), pair.valueCrc());
     }
   }
 
@@ -87,6 +102,20 @@ public final class TableWriter {
    */
   public void add(Bytes key, long weight, Bytes payload, Bytes value, long revision)
       throws IOException {
+    add(key, weight, payload, Contents.of(value), revision);
+  }
+
+  /**
+   * Appends an entry with the value of a pair, which is neither copied nor checksummed again.
+   *
+   * @throws IOException if the file cannot be written
+   */
+  public void add(Bytes key, long weight, Bytes payload, KeyValue pair) throws IOException {
+    add(key, weight, payload, Contents.of(pair), 0);
+  }
+
+  private void add(Bytes key, long weight, Bytes payload, Contents value, long revision)
+      throws IOException {
     Check.that(key.compareTo(lastKey) > 0, "the keys of a table must ascend");
     if (isFull(0)) {
       flush(0, key.slice(0, Block.commonPrefixLength(lastKey, key) + 1));
@@ -95,7 +124,7 @@ public final class TableWriter {
     ByteWriter body = new ByteWriter(payload.length() + (inline ? value.length() + 4 : 24));
     body.bytes(payload);
     if (inline) {
-      body.octet(0).raw(value);
+      value.chunks().forEach(body.octet(0)::raw);
     } else {
       write(value, Bytes.EMPTY).write(body.octet(1));
     }
@@ -168,25 +197,28 @@ public final class TableWriter {
 
   private Pointer write(Level full, int level, boolean isLast) throws IOException {
     if (level > 0) {
-      return write(full.block.build(level), null);
+      return write(Contents.of(full.block.build(level)), null);
     }
     ByteWriter label = new ByteWriter(16).varint(countBeforeLeaf).varint(weightBeforeLeaf);
     countBeforeLeaf += full.leafEntries;
     weightBeforeLeaf += full.block.weight();
-    return write(full.block.build(level), label.octet(isLast ? 1 : 0).written());
+    return write(Contents.of(full.block.build(level)), label.octet(isLast ? 1 : 0).written());
   }
 
   /** Writes a block or value, after a mark unless the label is null. */
-  private Pointer write(Bytes bytes, @Nullable Bytes label) throws IOException {
-    int crc = Crc32c.of(bytes);
+  private Pointer write(Contents contents, @Nullable Bytes label) throws IOException {
     if (label != null) {
-      Bytes mark = BlockMark.encode(name.id(), label, bytes.length(), crc);
-      out.write(mark.sharedArray(), mark.sharedOffset(), mark.length());
-      offset += mark.length();
+      write(BlockMark.encode(name.id(), label, contents.length(), contents.crc()));
     }
-    Pointer pointer = new Pointer(offset, bytes.length(), crc);
+    Pointer pointer = new Pointer(offset, contents.length(), contents.crc());
+    for (Bytes chunk : contents.chunks()) {
+      write(chunk);
+    }
+    return pointer;
+  }
+
+  private void write(Bytes bytes) throws IOException {
     out.write(bytes.sharedArray(), bytes.sharedOffset(), bytes.length());
     offset += bytes.length();
-    return pointer;
   }
 }

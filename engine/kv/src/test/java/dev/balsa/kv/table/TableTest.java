@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.log.statefiles.CorruptFileException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -93,6 +94,22 @@ class TableTest {
       assertThat(cursor.isAtEnd()).isEqualTo(before.size() == count);
       assertThat(table.find(key) != null).isEqualTo(!cursor.isAtEnd() && cursor.key().equals(key));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {64, 1 << 20})
+  void writesThePairsOfAnySizeFromTheirChunks(int blockBytes) throws IOException {
+    TableWriter writer =
+        new TableWriter(files, NAME, MemoryFiles.tinySettings(0).withBlockBytes(blockBytes));
+    List<Row> rows = new ArrayList<>();
+    for (int i = 100; i < 140; i++) {
+      Row row = new Row(Bytes.utf8("k" + i), i, bytes(0, 5), bytes(0, 1 << (i % 19)));
+      writer.add(row.key(), i, row.payload(), new KeyValue(row.key(), row.value(), 1, 1, 1, 0));
+      rows.add(row);
+    }
+    writer.finish();
+
+    assertThat(readAll(open(new BlockCache(0)))).isEqualTo(rows);
   }
 
   @Test
