@@ -18,13 +18,16 @@ public final class NewSegment {
    */
   private static final int PAGE_BYTES = 4096;
 
+  /** A recycled file is checked in pieces of this size, and rarely needs a write. */
+  private static final int READ_BYTES = 16 * PAGE_BYTES;
+
   private final Disk disk;
   private final long id;
   private final int segmentBytes;
   private final Disk.File file;
   private final Sectors unwritten;
   private final Sectors own;
-  private final ByteBuffer piece = ByteBuffer.allocate(PAGE_BYTES);
+  private final ByteBuffer piece;
   private final boolean used;
   private volatile int filled;
   private boolean hasUnsyncedPages;
@@ -36,6 +39,7 @@ public final class NewSegment {
     this.segmentBytes = segmentBytes;
     this.file = file;
     this.used = used;
+    this.piece = ByteBuffer.allocate(used ? READ_BYTES : PAGE_BYTES);
     this.unwritten = new Sectors(owner, 0);
     this.own = new Sectors(owner, id);
   }
@@ -87,11 +91,13 @@ public final class NewSegment {
       long until = Math.min(segmentBytes, filled + bytesWanted);
       while (filled < until) {
         int at = filled;
-        int length = Math.min(PAGE_BYTES, segmentBytes - at);
-        if (!used || !isUnwritten(length)) {
-          unwritten.fill(piece.clear().limit(length), at);
-          file.write(at, piece);
-          hasUnsyncedPages = true;
+        int length = Math.min(piece.capacity(), segmentBytes - at);
+        piece.clear().limit(length);
+        if (used) {
+          file.read(at, piece);
+        }
+        for (int page = 0; page < length; page += PAGE_BYTES) {
+          fillPage(at + page, piece.slice(page, Math.min(PAGE_BYTES, length - page)));
         }
         filled = at + length;
       }
@@ -101,11 +107,18 @@ public final class NewSegment {
     }
   }
 
-  private boolean isUnwritten(int length) throws IOException {
-    file.read(filled, piece.clear().limit(length));
-    for (int at = 0; at < length; at += Sectors.SECTOR_BYTES) {
-      long stamp = piece.getLong(at + Sectors.CONTENT_BYTES);
-      if (!own.isUnwritten(stamp, (filled + at) / Sectors.SECTOR_BYTES)) {
+  private void fillPage(int position, ByteBuffer page) throws IOException {
+    if (!used || !isUnwritten(position, page)) {
+      unwritten.fill(page, position);
+      file.write(position, page);
+      hasUnsyncedPages = true;
+    }
+  }
+
+  private boolean isUnwritten(int position, ByteBuffer page) {
+    for (int at = 0; at < page.limit(); at += Sectors.SECTOR_BYTES) {
+      long stamp = page.getLong(at + Sectors.CONTENT_BYTES);
+      if (!own.isUnwritten(stamp, (position + at) / Sectors.SECTOR_BYTES)) {
         return false;
       }
     }

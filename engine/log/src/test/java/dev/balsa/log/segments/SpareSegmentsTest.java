@@ -14,7 +14,9 @@ import dev.balsa.testing.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -124,6 +126,32 @@ class SpareSegmentsTest {
     try (SegmentedLog log = open()) {
       assertThat(log.lastIndex()).isEqualTo(9);
     }
+  }
+
+  @Test
+  void rewritesExactlyTheDamagedPagesOfALargeSpare() throws IOException {
+    SplittableRandom random = new SplittableRandom(Seeds.FIRST);
+    int segmentBytes = 512 * random.nextInt(300, 600);
+    NewSegment.create(disk, 9, SETTINGS.owner(), segmentBytes).fill(segmentBytes);
+    byte[] file = disk.bytes(SegmentHeader.newFileName(9));
+    byte[] intact = file.clone();
+    Set<Long> damaged = new HashSet<>();
+    for (int i = 0; i < 10; i++) {
+      int at = 512 * random.nextInt(segmentBytes / 512);
+      Arrays.fill(file, at, at + 512, (byte) 0);
+      damaged.add(at / 4096 * 4096L);
+    }
+    List<Long> written = new ArrayList<>();
+    disk.listen(operation -> {
+      if (operation instanceof Operation.Write write) {
+        written.add(write.position());
+      }
+    });
+
+    NewSegment.used(disk, 9, SETTINGS.owner(), segmentBytes).fill(segmentBytes);
+
+    assertThat(written).containsExactlyInAnyOrderElementsOf(damaged);
+    assertThat(disk.bytes(SegmentHeader.newFileName(9))).isEqualTo(intact);
   }
 
   @Test
