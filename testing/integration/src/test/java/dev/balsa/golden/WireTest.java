@@ -32,6 +32,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayInputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -182,7 +183,9 @@ final class WireTest {
             whole,
             out -> out.writeInt(whole.length()).writeInt(0).writeBytes(whole.toArray()),
             body ->
-                Bytes.wrap(requireNonNull(new FragmentAssembler(BYTES_MAX).add(body.toArray())))));
+                Bytes.wrap(
+                    requireNonNull(
+                        new FragmentAssembler(BYTES_MAX).add(ByteBuffer.wrap(body.toArray()))))));
     samples.add(frame(FrameType.PING, utf8("8 bytes!")));
     samples.add(frame(FrameType.PONG, utf8("8 bytes!")));
     var call = new CallFrame(build, 2, utf8("request"));

@@ -11,6 +11,7 @@ import dev.balsa.net.wire.WireFormatException;
 import dev.balsa.node.admission.ExistingConnection;
 import dev.balsa.node.admission.RejectionReason;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -98,6 +99,12 @@ final class Acceptor {
   }
 
   private void accept(Channel channel) {
+    // Netty's limit is less than a frame, which it would then have to join from two reads.
+    channel
+        .config()
+        .setRecvByteBufAllocator(
+            new AdaptiveRecvByteBufAllocator(64, 2048, 4 * NetLimits.FRAME_BYTES_MAX)
+                .maxMessagesPerRead(4));
     Connection connection = new Inbound(net, this).connection();
     channel.pipeline().addLast(connection);
     Certificates certificates = net.certificates();

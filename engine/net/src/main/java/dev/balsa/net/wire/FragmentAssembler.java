@@ -3,6 +3,7 @@ package dev.balsa.net.wire;
 import dev.balsa.core.ByteReader;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.MalformedBytesException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -31,23 +32,25 @@ public final class FragmentAssembler {
   }
 
   /**
-   * Adds a fragment.
+   * Consumes the body of a fragment.
    *
    * @return the message if this fragment completes it, otherwise null
    * @throws WireFormatException if the fragment is not the expected one
    */
-  public byte @Nullable [] add(byte[] fragment) throws WireFormatException {
+  public byte @Nullable [] add(ByteBuffer fragment) throws WireFormatException {
+    byte[] prefix = new byte[Math.min(PREFIX_BYTES, fragment.remaining())];
+    fragment.get(prefix);
     try {
-      return add(new ByteReader("a fragment", Bytes.wrap(fragment)));
+      return add(new ByteReader("a fragment", Bytes.wrap(prefix)), fragment);
     } catch (MalformedBytesException e) {
       throw new WireFormatException(WireFormatException.text(e));
     }
   }
 
-  private byte @Nullable [] add(ByteReader in) {
-    int announced = in.size("length of a fragmented message");
-    int position = in.size("position of a fragment");
-    int part = in.remaining();
+  private byte @Nullable [] add(ByteReader prefix, ByteBuffer data) {
+    int announced = prefix.size("length of a fragmented message");
+    int position = prefix.size("position of a fragment");
+    int part = data.remaining();
     if (filled == 0) {
       if (announced > messageBytesMax) {
         throw new MalformedBytesException(
@@ -80,8 +83,7 @@ public final class FragmentAssembler {
           Math.max(Math.max(needed, TRUSTED_BYTES), (int) Math.min(2L * message.length, total));
       message = Arrays.copyOf(message, Math.min(grown, total));
     }
-    Bytes rest = in.rest();
-    System.arraycopy(rest.sharedArray(), rest.sharedOffset(), message, filled, part);
+    data.get(message, filled, part);
     filled = needed;
     if (filled < total) {
       return null;

@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -34,9 +35,9 @@ public final class Frame {
   private static final int TLS_HANDSHAKE = 0x1603;
 
   private final FrameType type;
-  private final byte[] body;
+  private final ByteBuffer body;
 
-  private Frame(FrameType type, byte[] body) {
+  private Frame(FrameType type, ByteBuffer body) {
     this.type = type;
     this.body = body;
   }
@@ -45,9 +46,20 @@ public final class Frame {
     return type;
   }
 
-  /** Returns the body without copying it. Payloads decoded from the body share this array. */
+  /** Returns a copy of the body. Payloads decoded from the body share this array. */
   public byte[] body() {
-    return body;
+    byte[] copy = new byte[body.limit()];
+    body.get(0, copy);
+    return copy;
+  }
+
+  /** Returns the body without copying it. */
+  public ByteBuffer bodyView() {
+    return body.duplicate();
+  }
+
+  public int bodyBytes() {
+    return body.limit();
   }
 
   /**
@@ -69,8 +81,8 @@ public final class Frame {
   }
 
   /**
-   * Reads one frame, or returns null if it is incomplete. Allocates nothing until the header is
-   * validated and the whole body is available.
+   * Reads one frame, or returns null if it is incomplete. The frame is a view of {@code in}, and is
+   * valid until that buffer is modified or released.
    *
    * @param bodyBytesMax the maximum body size
    * @throws WireFormatException if the bytes cannot be the start of a valid frame
@@ -102,8 +114,7 @@ public final class Frame {
     if (readable - HEADER_BYTES < length) {
       return null;
     }
-    byte[] body = new byte[length];
-    in.getBytes(start + HEADER_BYTES, body);
+    ByteBuffer body = in.nioBuffer(start + HEADER_BYTES, length).slice();
     crc.reset();
     crc.update(in.nioBuffer(start, CHECKED_HEADER_BYTES));
     crc.update(body);
@@ -116,7 +127,7 @@ public final class Frame {
               type, length, actual, expected));
     }
     in.readerIndex(start + HEADER_BYTES + length);
-    return new Frame(type, body);
+    return new Frame(type, body.rewind());
   }
 
   /** Checks the available bytes of the magic and version, to reject other protocols early. */

@@ -57,7 +57,7 @@ class CongestionTest {
       byte[] whole =
           switch (frame.type()) {
             case MESSAGE -> frame.body();
-            case FRAGMENT -> assembler.add(frame.body());
+            case FRAGMENT -> assembler.add(frame.bodyView());
             case PING -> {
               two.send(FrameType.PONG, out -> out.writeBytes(frame.body()));
               yield null;

@@ -24,7 +24,7 @@ import javax.net.ssl.SSLSocket;
 /** A manually driven peer on a plain socket. */
 public final class RawPeer implements Closeable {
   private final Socket socket;
-  private final ByteBuf received = Unpooled.buffer();
+  private ByteBuf received = Unpooled.buffer();
   private final CRC32C crc = new CRC32C();
 
   private RawPeer(Socket socket) throws IOException {
@@ -117,14 +117,14 @@ public final class RawPeer implements Closeable {
     while (true) {
       Frame frame = Frame.read(received, Integer.MAX_VALUE, crc);
       if (frame != null) {
-        received.discardReadBytes();
         return frame;
       }
       int count = in.read(chunk);
       if (count < 0) {
         return null;
       }
-      received.writeBytes(chunk, 0, count);
+      // Earlier frames are views of the old buffer.
+      received = Unpooled.copiedBuffer(received, Unpooled.wrappedBuffer(chunk, 0, count));
     }
   }
 
@@ -154,7 +154,7 @@ public final class RawPeer implements Closeable {
   void awaitEnd() {
     try {
       while (read() != null) {
-        received.discardReadBytes();
+        // Discards the frame.
       }
     } catch (IOException reset) {
       if (reset instanceof java.net.SocketTimeoutException) {

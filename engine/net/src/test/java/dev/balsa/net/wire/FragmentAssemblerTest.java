@@ -9,8 +9,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class FragmentAssemblerTest {
-  private static byte[] part(int total, int position, byte[] bytes) {
-    return ByteBuffer.allocate(8 + bytes.length).putInt(total).putInt(position).put(bytes).array();
+  private static ByteBuffer part(int total, int position, byte[] bytes) {
+    return ByteBuffer.allocate(8 + bytes.length).putInt(total).putInt(position).put(bytes).flip();
   }
 
   @Test
@@ -46,7 +46,8 @@ class FragmentAssemblerTest {
         .hasMessageContaining(expected);
     assertThatThrownBy(() -> assembler.add(part(10, 4, new byte[0])))
         .hasMessageContaining(expected);
-    assertThatThrownBy(() -> assembler.add(new byte[7])).isInstanceOf(WireFormatException.class);
+    assertThatThrownBy(() -> assembler.add(ByteBuffer.allocate(7)))
+        .isInstanceOf(WireFormatException.class);
     assertThat(assembler.add(part(10, 4, new byte[6]))).hasSize(10);
   }
 }

@@ -192,7 +192,7 @@ final class WireTarget implements FuzzTarget {
     FragmentAssembler fragments = new FragmentAssembler(64 << 20);
     for (Frame frame; (frame = Frame.read(in, 1024, CRC)) != null; ) {
       that(frame.body().length <= 1024, "a frame exceeds the limit");
-      byte[] whole = frame.type() == FrameType.FRAGMENT ? fragments.add(frame.body()) : null;
+      byte[] whole = frame.type() == FrameType.FRAGMENT ? fragments.add(frame.bodyView()) : null;
       if (whole != null) {
         message(whole, ClusterLevel.FIRST);
       }
