@@ -35,7 +35,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Puts three members under load, so that the AOT cache gets profiles of the hot methods. The load
- * mixes the requests of Kubernetes with locks, small puts and reads, from one client and from many.
+ * mixes the requests of Kubernetes with locks, small and large puts and reads, from one client and
+ * from many.
  */
 final class TrainingLoad {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -146,7 +147,7 @@ final class TrainingLoad {
     boolean small = percentile < 65;
     ByteString name = ByteString.copyFromUtf8(Integer.toString(random.nextInt(2000)));
     ByteString key = small ? name : OBJECTS.concat(name);
-    var value = ByteString.copyFrom(new byte[small ? 256 : 3072]);
+    var value = ByteString.copyFrom(new byte[percentile == 0 ? 100_000 : small ? 256 : 3072]);
     var put = PutRequest.newBuilder().setKey(key).setValue(value);
     var get = RangeRequest.newBuilder().setKey(key);
     if (percentile < 35) {

@@ -149,6 +149,7 @@ final class GrpcCall extends Call {
     try {
       if (isOpen()) {
         CodedInputStream in = message.newCodedInput();
+        in.enableAliasing(true); // The message is never modified, and services copy what they keep.
         in.setRecursionLimit(RequestFields.DEPTH_MAX);
         Message request = DiscardUnknownFieldsParser.wrap(parser).parseFrom(in);
         in.checkLastTagWas(0);
