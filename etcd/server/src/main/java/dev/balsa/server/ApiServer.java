@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,9 @@ public final class ApiServer implements AutoCloseable {
 
   /** Exceeds the {@link #clientActivity} that health checks cause during a warm-up. */
   private static final int WARM_UP_ACTIVITY_MAX = 30;
+
+  /** A warm-up yields to each client, whose first calls are too slow to reach that limit soon. */
+  private static final long WARM_UP_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final int METRICS_BODY_BYTES_MAX = 1 << 10;
   private static final int JSON_DEPTH_MAX = 100;
@@ -209,9 +213,14 @@ public final class ApiServer implements AutoCloseable {
   /** See {@link Server#compileRequestPath}. */
   void compileRequestPath() throws IOException {
     HttpPipeline pipeline = ownPipeline();
-    long activityMax = clientActivity() + WARM_UP_ACTIVITY_MAX;
-    for (int i = 0; i < WARM_UP_READS && clientActivity() < activityMax; i++) {
+    long activity = clientActivity();
+    long activityMax = activity + WARM_UP_ACTIVITY_MAX;
+    for (int i = 0; i < WARM_UP_READS && activity < activityMax; i++) {
       WarmUp.read(port, pipeline);
+      if (clientActivity() > activity) {
+        LockSupport.parkNanos(WARM_UP_PAUSE_NANOS);
+        activity = clientActivity();
+      }
     }
   }
 
