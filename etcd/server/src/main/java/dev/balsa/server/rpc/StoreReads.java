@@ -88,8 +88,9 @@ public final class StoreReads {
               return () -> respondWhole(whole);
             }
             long ownBytes = budget.responseHeapBytes() + response.ownBytes();
-            // The margin is for the framing, or for JSON's base64.
-            long encodedBytes = response.sizeBytes() * 3 / 2;
+            // The margin is for JSON's base64, or for gRPC's framing.
+            long encodedBytes =
+                response.sizeBytes() + (call.isJson() ? response.sizeBytes() / 2 : 64);
             return transfer(view, ResponseTransfer.only(response), ownBytes, encodedBytes);
           }
         };
