@@ -91,6 +91,7 @@ final class IncomingSnapshots {
         if (!accepts(offered, nowNanos) || waitsForSpace(nowNanos)) {
           return null;
         }
+        retryNanos = hasGainedSpace() ? nowNanos : retryNanos;
         neededBytes = 0;
         abort();
         log.recordedLevel().raiseLevel(chunk.meta().configuration().level());
@@ -109,12 +110,17 @@ final class IncomingSnapshots {
   /**
    * Returns whether recent offers did not fit or were corrupt, and it is too early to ask again.
    */
-  boolean hasFailed(long nowNanos) {
-    return nowNanos < retryNanos;
+  boolean hasFailed(long nowNanos) throws IOException {
+    return nowNanos < retryNanos && !hasGainedSpace();
+  }
+
+  /** Returns whether the files that did not fit are now known to fit. */
+  private boolean hasGainedSpace() throws IOException {
+    return neededBytes > 0 && neededBytes < Long.MAX_VALUE && snapshots.freeBytes() >= neededBytes;
   }
 
   private boolean waitsForSpace(long nowNanos) throws IOException {
-    return neededBytes > 0 && hasFailed(nowNanos) && snapshots.freeBytes() < neededBytes;
+    return neededBytes > 0 && nowNanos < retryNanos && snapshots.freeBytes() < neededBytes;
   }
 
   private void diskFull(Source offered, DiskFullException full, long nowNanos) throws IOException {

@@ -279,7 +279,7 @@ public final class Snapshotter implements Agent {
     transport.send(to, new PeerMessage.RepairResponse(canSend, query, part));
   }
 
-  private void answered(long from, PeerMessage.RepairResponse response) {
+  private void answered(long from, PeerMessage.RepairResponse response) throws IOException {
     long nowNanos = clock.nanos();
     if (response.query().length() == 0) {
       boolean canSend =

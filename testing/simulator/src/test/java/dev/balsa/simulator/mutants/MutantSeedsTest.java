@@ -42,6 +42,12 @@ class MutantSeedsTest {
     run(new MutantSeeds(true, false), 135, 1);
   }
 
+  /** A member's disk is full while it fetches a snapshot for a repair, and then has space again. */
+  @Test
+  void repairResumesOnceItHasSpace() throws InterruptedException {
+    run(new MutantSeeds(true, false), 138, 1);
+  }
+
   @Test
   void unmutatedCodePassesWithMixedLevels() throws InterruptedException {
     run(
