@@ -116,12 +116,13 @@ class MapTest {
   void leaseHasFewerKeysOnEtcd(boolean isEtcd, int leases, TestCluster cluster) {
     var map = (isEtcd ? cluster.etcdClient() : cluster.client()).map("m", Integer.class);
     map.put("first", 0, ofMinutes(600));
-    for (int i = 0; i < 500; i++) {
-      var unused = map.putAsync("k" + i % 10, i, ofMinutes(600));
+    for (int i = 0; i <= 500; i++) {
+      map.put("k" + i % 10, i, ofMinutes(600));
     }
-    map.put("k9", 0, ofMinutes(600));
-    assertThat(((EmbeddedMember) cluster.member(cluster.leader())).store().view().leases().size())
-        .isEqualTo(leases);
+    // A client of etcd also has a lease for its epoch.
+    assertThat(((EmbeddedMember) cluster.member(cluster.leader())).store().view().leases().all())
+        .filteredOn(lease -> lease.ttlSeconds() >= ofMinutes(600).toSeconds())
+        .hasSize(leases);
   }
 
   @Test
