@@ -69,9 +69,10 @@ final class IdleConsumers {
     return revision;
   }
 
-  /** Starts the watches unless they are running. Only the first consumer may call this. */
-  void watch(Backend backend, QueueKeys keys, long afterRevision) {
-    if (watches.isEmpty()) {
+  /** Starts the watches, or returns false if they are running. Only for the first consumer. */
+  boolean watch(Backend backend, QueueKeys keys, long afterRevision) {
+    boolean isNew = watches.isEmpty();
+    if (isNew) {
       revision = afterRevision;
       watches =
           List.of(
@@ -82,6 +83,7 @@ final class IdleConsumers {
               backend.watch(
                   keys.obstacles(), afterRevision, new Listener(change -> change.after() == null)));
     }
+    return isNew;
   }
 
   private static boolean isCreation(Change change) {

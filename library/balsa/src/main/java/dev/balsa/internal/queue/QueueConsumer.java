@@ -113,10 +113,10 @@ public record QueueConsumer(RecipeContext context, Queues queues, QueueKeys keys
       try {
         // Without idle consumers to overtake, concurrent callers need not wait for each other.
         boolean mayTry = deadline.hasExpired() || !queues.idleConsumers.containsKey(keys.prefix());
-        R result =
-            mayTry ? run(attempt, survey(new ReadMode.AtLeast(0), readsHead, deadline)) : null;
+        var tried = mayTry ? survey(new ReadMode.AtLeast(0), readsHead, deadline) : null;
+        R result = tried == null ? null : run(attempt, tried);
         if (result == null && !deadline.hasExpired()) {
-          result = awaitIdle(attempt, readsHead, deadline);
+          result = awaitIdle(attempt, readsHead, tried, deadline);
         }
         // Only a linearizable read can confirm that the queue is empty.
         return result == null
@@ -133,7 +133,12 @@ public record QueueConsumer(RecipeContext context, Queues queues, QueueKeys keys
     return counts.isWorthTrying() ? attempt.run(counts.head()) : null;
   }
 
-  private <R> @Nullable R awaitIdle(Attempt<R> attempt, boolean readsHead, Deadline deadline)
+  /** Waits for an element. An attempt has just failed in the state {@code tried}, if any. */
+  private <R> @Nullable R awaitIdle(
+      Attempt<R> attempt,
+      boolean readsHead,
+      DelayedElements.@Nullable Counts tried,
+      Deadline deadline)
       throws InterruptedException {
     Signal changed = new Signal();
     IdleConsumers idle =
@@ -141,7 +146,12 @@ public record QueueConsumer(RecipeContext context, Queues queues, QueueKeys keys
             keys.prefix(),
             (same, known) -> (known == null ? new IdleConsumers() : known).add(changed));
     try {
-      long seen = -1;
+      boolean isCurrent =
+          tried != null
+              && !tried.isDue()
+              && idle.isFirst(changed)
+              && idle.watch(context.requests().backend(), keys, tried.revision());
+      long seen = isCurrent ? 0 : -1;
       while (!deadline.hasExpired()) {
         Retries.throwIfInterrupted();
         long changes = idle.changes();

@@ -224,7 +224,8 @@ public final class RegisteredKeys extends KeyCache {
   private Supplier<GrantedLease> prepare() {
     try {
       if (revision() == 0) {
-        RangeResponse read = context.read(ReadMode.LINEARIZABLE, range());
+        // The writes find the state of their keys, so the watch may start at any earlier revision.
+        RangeResponse read = context.read(new ReadMode.AtLeast(0), range().counting());
         offer(read.revision(), read);
       }
       GrantedLease lease = context.lease().get();

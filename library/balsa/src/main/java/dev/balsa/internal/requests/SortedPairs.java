@@ -25,6 +25,11 @@ final class SortedPairs {
 
   static RangeResponse range(
       NavigableMap<Bytes, KeyValue> pairs, RangeRequest request, long revision) {
+    if (request.rangeEnd().isEmpty() && !request.countOnly()) {
+      KeyValue pair = pairs.get(request.key());
+      List<KeyValue> only = pair == null ? List.of() : List.of(pair);
+      return new RangeResponse(revision, only, false, only.size());
+    }
     NavigableMap<Bytes, KeyValue> found = within(pairs, request.keys());
     int count = found.size();
     if (request.countOnly()) {

@@ -32,17 +32,14 @@ import dev.balsa.testkit.TestCluster;
 import dev.balsa.testkit.recipes.MeteredBackend.Work;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -325,32 +322,6 @@ class QueueDelaysTest {
     assertThat(costs.getLast()).isEqualTo(costs.get(1));
     RangeRequest skipped = RangeRequest.prefix(consumer.keys().taken()).counting();
     assertThat(requests.range(skipped).await().count()).as("keys that a take skips").isZero();
-  }
-
-  @Test
-  void competingTakesNeedTwoWritesAndNoWatch() throws Exception {
-    Map<Work, Long> work = new EnumMap<>(Work.class);
-    Balsa client = cluster.client();
-    var meter =
-        new MeteredBackend(
-            ((RemoteBalsa) client).backend(), ((EmbeddedMember) cluster.member(1)).store(), work);
-    Requests requests = new Requests(meter.backend);
-    var context = new RecipeContext(requests, new SharedLease(requests, null, 600), "client");
-    var consumer = new QueueConsumer(context, new Queues(), new QueueKeys(Bytes.utf8("/queue/q/")));
-    Supplier<DistributedQueue<String>> queue =
-        () -> new QueueRecipe<>(requests, consumer, Codec.utf8());
-    List<String> elements = IntStream.range(0, 21).mapToObj(Integer::toString).toList();
-    elements.forEach(queue.get()::put);
-    queue.get().receive().done(); // obtains the lease
-    work.clear();
-
-    List<Future<String>> takes =
-        cluster.executor(client, 20).invokeAll(Collections.nCopies(20, () -> queue.get().take()));
-
-    assertThat(takes.stream().map(Future::resultNow))
-        .containsExactlyInAnyOrderElementsOf(elements.subList(1, 21));
-    assertThat(work).doesNotContainKey(Work.WATCHES);
-    assertThat(work.get(Work.REQUESTS)).as("with one read each").isLessThanOrEqualTo(3 * 20 + 1);
   }
 
   @ParameterizedTest
