@@ -44,6 +44,7 @@ public final class KeyValue {
   private static final int SHORT_KEY_BYTES = 256;
 
   private static final byte[][] NO_CHUNKS = {};
+  private static final int EMPTY_CRC = Crc32c.of(Bytes.EMPTY);
 
   /** The key, followed by the value unless that is in {@link #chunks}. */
   private final byte[] keyAndValue;
@@ -332,7 +333,7 @@ public final class KeyValue {
   }
 
   public KeyValue withoutValue() {
-    return unloaded(key(), 0, /* valueCrc= */ 0, createRevision, modRevision, version, lease, sub);
+    return unloaded(key(), 0, EMPTY_CRC, createRevision, modRevision, version, lease, sub);
   }
 
   @Override
