@@ -8,6 +8,7 @@ import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.holds.KeyCreation;
 import dev.balsa.internal.holds.LeasedKey;
 import dev.balsa.internal.holds.RecipeContext;
+import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.Retries;
 import dev.balsa.internal.threads.CloseScope;
 import dev.balsa.internal.threads.Deadline;
@@ -22,8 +23,8 @@ import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.recipes.DistributedBarrier;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** A barrier; {@link BarrierParties} describes the protocol. */
 public record BarrierRecipe(RecipeContext context, Bytes prefix, int parties)
@@ -53,11 +54,16 @@ public record BarrierRecipe(RecipeContext context, Bytes prefix, int parties)
 
   private long await(Deadline deadline) throws InterruptedException, TimeoutException {
     Signal changed = new Signal();
-    var guard = KeyCreation.Guard.creating(BarrierState.key(prefix), Integer.toString(parties));
+    var guard =
+        KeyCreation.Guard.creating(
+            BarrierState.key(prefix), Integer.toString(parties), BarrierState.has(prefix, parties));
     try (BarrierParties all = BarrierParties.open(context, prefix);
         KeyCreation creation = new KeyCreation(all, context.address(), guard)) {
       while (true) {
         LeasedKey own = arrive(creation, deadline, changed);
+        if (own == null) {
+          throw otherParties();
+        }
         try {
           long round = awaitRound(all, own, deadline, changed);
           if (round == 0 && own.isValid()) {
@@ -96,7 +102,6 @@ public record BarrierRecipe(RecipeContext context, Bytes prefix, int parties)
       if (round != 0 || !own.isValid()) {
         return round;
       }
-      requireSameParties(all, own);
       TxnRequest step = all.nextStep(own);
       if (step != null && !step.equals(completed)) {
         try {
@@ -119,14 +124,14 @@ public record BarrierRecipe(RecipeContext context, Bytes prefix, int parties)
     }
   }
 
-  private void requireSameParties(BarrierParties all, LeasedKey own) {
-    KeyValue state = all.revision() < own.token() ? null : all.get(BarrierState.key(prefix));
-    int stored = state == null ? parties : BarrierState.of(state).parties();
-    if (stored != parties) {
-      throw new IllegalArgumentException(
-          "%s has %d parties, not %d; delete it to change the number"
-              .formatted(RecipeContext.name(prefix), stored, parties));
-    }
+  private RuntimeException otherParties() {
+    RangeRequest read = RangeRequest.of(BarrierState.key(prefix));
+    KeyValue state = KeyHandle.first(context.read(ReadMode.LINEARIZABLE, read));
+    return state == null
+        ? RecipeContext.deleted(prefix)
+        : new IllegalArgumentException(
+            "%s has %d parties, not %d; delete it to change the number"
+                .formatted(RecipeContext.name(prefix), BarrierState.of(state).parties(), parties));
   }
 
   /** Deletes a party's key and returns 0, unless a round has counted it; then returns the round. */
@@ -158,17 +163,20 @@ public record BarrierRecipe(RecipeContext context, Bytes prefix, int parties)
     return round;
   }
 
-  /** Defers an interrupt while the key is being created, because the key may complete a round. */
-  private static LeasedKey arrive(KeyCreation creation, Deadline deadline, Signal changed)
+  /**
+   * Creates a party's key, or returns null if the barrier has another number of parties. Defers an
+   * interrupt meanwhile, because the key may complete a round.
+   */
+  private static @Nullable LeasedKey arrive(KeyCreation creation, Deadline deadline, Signal changed)
       throws InterruptedException {
     try {
-      return Objects.requireNonNull(creation.await(deadline, changed));
+      return creation.await(deadline, changed);
     } catch (InterruptedException interrupted) {
       if (!creation.awaitSuccess(CONFIRMATION_TIMEOUT)) {
         throw interrupted;
       }
       try {
-        return Objects.requireNonNull(creation.await(deadline, changed));
+        return creation.await(deadline, changed);
       } finally {
         Thread.currentThread().interrupt();
       }

@@ -2,7 +2,9 @@ package dev.balsa.internal.barrier;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.holds.KeyCache;
+import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.KeyValue;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -17,6 +19,17 @@ import java.util.TreeMap;
 record BarrierState(KeyValue pair, int parties, NavigableMap<Long, Long> rounds) {
   static Bytes key(Bytes prefix) {
     return Bytes.utf8(prefix.utf8() + "state");
+  }
+
+  /** Returns the conditions that a stored state starts with exactly this number of parties. */
+  static List<Compare> has(Bytes prefix, int parties) {
+    String number = Integer.toString(parties);
+    int last = number.length() - 1;
+    // '~' sorts after every digit, and '!' between a space and the digits.
+    String below = number.substring(0, last) + (char) (number.charAt(last) - 1) + "~";
+    return List.of(
+        Compare.ofValue(key(prefix), Compare.Relation.GREATER, Bytes.utf8(below)),
+        Compare.ofValue(key(prefix), Compare.Relation.LESS, Bytes.utf8(number + "!")));
   }
 
   static BarrierState of(KeyValue pair) {

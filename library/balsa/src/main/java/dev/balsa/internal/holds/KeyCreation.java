@@ -41,12 +41,14 @@ public final class KeyCreation implements AutoCloseable {
   public interface Guard extends Function<List<RequestOp>, TxnRequest> {
     Guard NONE = create -> new TxnRequest(List.of(), create, List.of());
 
-    /** Returns a guard that first creates another key if that key does not exist. */
-    static Guard creating(Bytes key, String value) {
+    /** Returns a guard that first creates another key, or else requires the given conditions. */
+    static Guard creating(Bytes key, String value, List<Compare> ifExisting) {
       return create -> {
         List<RequestOp> both = new ArrayList<>(create);
         both.addFirst(PutRequest.of(key, Bytes.utf8(value)));
-        return new TxnRequest(List.of(Compare.absent(key)), both, create);
+        List<RequestOp> otherwise =
+            ifExisting.isEmpty() ? create : List.of(new TxnRequest(ifExisting, create, List.of()));
+        return new TxnRequest(List.of(Compare.absent(key)), both, otherwise);
       };
     }
   }

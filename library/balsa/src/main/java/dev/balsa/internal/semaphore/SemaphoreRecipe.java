@@ -69,7 +69,8 @@ public record SemaphoreRecipe(RecipeContext context, Bytes prefix, int initialPe
       }
     }
     var guard =
-        KeyCreation.Guard.creating(WaitQueue.permitsKey(prefix), Integer.toString(initialPermits));
+        KeyCreation.Guard.creating(
+            WaitQueue.permitsKey(prefix), Integer.toString(initialPermits), List.of());
     WaitQueue queue = WaitQueue.open(context, WaitQueue.Kind.SEMAPHORE, prefix);
     return new Acquisition(queue, Integer.toString(permits), guard, false, deadline).await();
   }

@@ -352,6 +352,31 @@ class ConcurrencyContractsTest {
     assertThat(latch.count()).isEqualTo(3);
   }
 
+  /** The numbers begin like each other, or are neighbors as text. */
+  @Test
+  void partyWithAnotherNumberCompletesNoRound() throws Exception {
+    List<Integer> numbers = List.of(1, 2, 3, 9, 10, 11, 19, 20, 21, 100, 200);
+    for (int stored : numbers) {
+      DistributedBarrier barrier = two.barrier("b" + stored, stored);
+      // A barrier of one party passes, and so has a round in its state.
+      CompletableFuture<Long> first = two.async(barrier::await);
+      cluster.advance(ofSeconds(1));
+      for (int other : numbers) {
+        if (other != stored) {
+          assertThatThrownBy(one.barrier("b" + stored, other)::await)
+              .hasMessageContaining("has %d parties, not %d", stored, other);
+        }
+      }
+      var second = one.async(one.barrier("b" + stored, stored)::await);
+      cluster.advance(ofSeconds(1));
+      assertThat(List.of(first, second)).allMatch(party -> party.isDone() == stored <= 2);
+      assertThat(barrier.waiting()).isEqualTo(stored <= 2 ? 0 : 2);
+      if (stored <= 2) {
+        assertThat(second.join()).isEqualTo(stored == 1 ? 2 : 1);
+      }
+    }
+  }
+
   @Test
   void deletionRightAfterOpeningFailsNoWaiter() throws Exception {
     var latched = waiting(two, () -> two.latch("l", 1).await(FOREVER));
