@@ -287,6 +287,21 @@ class DataSeedsTest {
     }
   }
 
+  /** In a run with faults, a keepalive or a spill usually follows the last change. */
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void changeNeedsNoLaterEntryToReachListeners(long seed) {
+    try (TestCluster cluster = SeededClusters.start(3, seed)) {
+      List<MapChange<String, Integer>> heard = new ArrayList<>();
+      cluster.member(1).map("m", Integer.class).listen(heard::add);
+      for (int count = 1; count <= 6; count++) {
+        cluster.member(1 + count % 3).map("m", Integer.class).put("k", count);
+        cluster.advance(Duration.ofMillis(500));
+        assertThat(heard).as("a listener catches up").hasSize(count);
+      }
+    }
+  }
+
   private static String text(Change change) {
     String key = change.key().utf8().substring(2);
     String before = change.before() == null ? null : change.before().value().utf8();

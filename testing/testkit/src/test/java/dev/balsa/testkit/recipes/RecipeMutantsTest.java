@@ -169,7 +169,7 @@ class RecipeMutantsTest {
               "store.addListener(this::advance);",
               "StoreView[] previous = {store.view()};"
                   + " store.addListener(view -> { advance(previous[0]); previous[0] = view; });",
-              "DataSeedsTest.listeners",
+              "DataSeedsTest.changeNeedsNoLaterEntryToReachListeners",
               "a listener catches up"),
           new Bug(
               "a listener's watch reopens 20 s late",
