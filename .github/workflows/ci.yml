@@ -27,6 +27,13 @@ jobs:
           distribution: temurin
           java-version: '25'
           cache: maven
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: testing/conformance/go.mod
+      - uses: actions/setup-node@v6
+        with:
+          node-version-file: testing/style/package.json
+      - uses: actions/setup-python@v6
       - name: Allow user namespaces, in which some tests use fixed ports
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run --coverage

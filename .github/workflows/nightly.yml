@@ -27,6 +27,13 @@ jobs:
           cache: maven
       - name: Allow user namespaces, in which some tests use fixed ports
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: testing/conformance/go.mod
+      - uses: actions/setup-node@v6
+        with:
+          node-version-file: testing/style/package.json
+      - uses: actions/setup-python@v6
       - run: .ci/run --seed ${{ github.run_id }}
       - name: Upload the test reports
         if: failure()
@@ -85,6 +92,9 @@ jobs:
           cache: maven
       - name: Allow user namespaces, in which some tests use fixed ports
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: testing/conformance/go.mod
       - run: bin/campaign ${{ matrix.arguments }}
       - name: Upload the results
         if: always()

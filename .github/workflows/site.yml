@@ -25,6 +25,7 @@ jobs:
           distribution: temurin
           java-version: '25'
           cache: maven
+      - uses: actions/setup-python@v6
       - run: bin/site
         env:
           REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}

@@ -11,9 +11,8 @@ install_kubernetes() {
 }
 
 # build_kubernetes_tests PACKAGE ...: compiles tests of the module testing/conformance/kubernetes into $work/NAME.test.
-# Kubernetes 1.38 needs a newer Go than the other modules do, which the go command downloads.
 build_kubernetes_tests() {
-  GOTOOLCHAIN=go1.27.3 go -C "$root/testing/conformance/kubernetes" test -vet=off -ldflags=-w -c -o "$work/" "$@"
+  go -C "$root/testing/conformance/kubernetes" test -vet=off -ldflags=-w -c -o "$work/" "$@"
 }
 
 # run_kubernetes_tests NAME PATTERN: runs the matching tests of $work/NAME.test, and records the top-level ones.
