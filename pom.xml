@@ -96,10 +96,10 @@
     <version.archunit>1.5.1</version.archunit>
     <version.assertj>3.27.7</version.assertj>
     <version.bcrypt>0.10.2</version.bcrypt>
-    <version.checkstyle>14.5.0</version.checkstyle>
+    <version.checkstyle>14.6.0</version.checkstyle>
     <version.commons-csv>1.14.1</version.commons-csv>
     <version.commons-io>2.22.0</version.commons-io>
-    <version.errorprone>2.50.0</version.errorprone>
+    <version.errorprone>2.54.0</version.errorprone>
     <version.google-java-format>2.0.0</version.google-java-format>
     <!-- gRPC 1.86 needs a class that the Netty of Spring Boot 3.5 lacks. Its calls then hang. -->
     <version.grpc>1.85.1</version.grpc>
@@ -120,7 +120,7 @@
     <version.jazzer>0.30.0</version.jazzer>
     <version.jspecify>1.0.1</version.jspecify>
     <version.junit>6.1.3</version.junit>
-    <version.kotlin>2.3.20</version.kotlin>
+    <version.kotlin>2.5.0</version.kotlin>
     <version.maven-dependency-plugin>3.11.0</version.maven-dependency-plugin>
     <version.mermaid>11.14.0</version.mermaid>
     <!-- Applications supply Micrometer. This is the oldest supported version, so that Balsa uses nothing that it lacks. -->
@@ -128,8 +128,8 @@
     <version.netty>4.2.22.Final</version.netty>
     <!-- Only for tests, as Spring Boot 3.5 manages it. -->
     <version.netty-4.1>4.1.135.Final</version.netty-4.1>
-    <version.nimbus-jose>10.11.1</version.nimbus-jose>
-    <version.nullaway>0.14.3</version.nullaway>
+    <version.nimbus-jose>10.11.2</version.nimbus-jose>
+    <version.nullaway>0.14.4</version.nullaway>
     <version.opentelemetry>1.69.1</version.opentelemetry>
     <version.picocli>4.7.7</version.picocli>
     <version.pitest>1.30.2</version.pitest>
@@ -137,7 +137,7 @@
     <version.protobuf>4.37.1</version.protobuf>
     <!-- Generated classes load on their own protobuf version and on later ones, and applications choose it. -->
     <version.protobuf-oldest>3.25.8</version.protobuf-oldest>
-    <version.record-builder>49</version.record-builder>
+    <version.record-builder>53</version.record-builder>
     <version.snakeyaml>3.2</version.snakeyaml>
     <version.shedlock>7.12.0</version.shedlock>
     <!-- Only for tests: the oldest supported version. -->
@@ -330,7 +330,7 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>5.1.12</version>
+          <version>5.1.14</version>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
@@ -378,7 +378,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -408,8 +408,8 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.9.6,)</version>
-                  <message>The build needs Maven 3.9.6 or later. Run ./mvnw instead of mvn.</message>
+                  <version>[3.10,)</version>
+                  <message>The build needs Maven 3.10 or later. Run ./mvnw instead of mvn.</message>
                 </requireMavenVersion>
                 <requireJavaVersion>
                   <version>[25,)</version>
@@ -811,7 +811,7 @@
         <plugins>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -855,7 +855,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>
-            <version>1.8.0</version>
+            <version>1.10.2</version>
             <configuration>
               <flattenMode>ossrh</flattenMode>
             </configuration>

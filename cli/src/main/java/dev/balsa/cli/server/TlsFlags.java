@@ -259,6 +259,6 @@ enum TlsFlags {
     if (suites.isEmpty()) {
       throw new IllegalArgumentException("--cipher-suites must include at least one of " + known);
     }
-    return suites;
+    return List.copyOf(suites);
   }
 }

@@ -99,7 +99,7 @@ final class RangeEvaluator {
     if (!keysOnly) {
       pairs.replaceAll(pair -> view.load(pair, budget));
     }
-    return pairs;
+    return List.copyOf(pairs);
   }
 
   private static long countMatches(

@@ -45,7 +45,7 @@ final class NodeProgress {
               + leader.commitIndex());
     }
     lines.add(verdict(self, leader));
-    return lines;
+    return List.copyOf(lines);
   }
 
   private static String contact(NodeView self) {

@@ -57,7 +57,7 @@ public final class CertificateNames {
           .map(Object::toString)
           .collect(Collectors.toCollection(TreeSet::new));
     } catch (CertificateException unreadable) {
-      return Set.of();
+      return new TreeSet<>();
     }
   }
 

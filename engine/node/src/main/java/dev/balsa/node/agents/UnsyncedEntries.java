@@ -3,6 +3,7 @@ package dev.balsa.node.agents;
 import dev.balsa.core.Entry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -101,7 +102,7 @@ public final class UnsyncedEntries {
       read.add(entry);
       readIndex = index;
     }
-    return read;
+    return Collections.unmodifiableList(read);
   }
 
   /** Passes a frozen state to the snapshotter as soon as its last entry is durable. */
@@ -117,6 +118,7 @@ public final class UnsyncedEntries {
    * Returns a future that completes when a committed entry is durable. Its dependent actions must
    * not block. Canceling it removes it from this queue.
    */
+  @SuppressWarnings("UndefinedEquals") // A future is equal only to itself.
   public synchronized CompletableFuture<?> whenSynced(long index) {
     if (!isUnsynced(index)) {
       return CompletableFuture.completedFuture(null);

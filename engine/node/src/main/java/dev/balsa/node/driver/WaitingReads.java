@@ -3,6 +3,7 @@ package dev.balsa.node.driver;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.agents.NodeRequest.Query;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -62,7 +63,7 @@ final class WaitingReads {
       }
       noteLowest();
     }
-    return ready;
+    return Collections.unmodifiableList(ready);
   }
 
   /** Fails the reads whose deadlines have passed. */

@@ -1,6 +1,7 @@
 package dev.balsa.node.sessions;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -140,6 +141,6 @@ final class SessionWindow {
       return List.of();
     }
     resendFrom = Objects.requireNonNullElse(calls.ceilingKey(end), NONE);
-    return due;
+    return Collections.unmodifiableList(due);
   }
 }

@@ -96,7 +96,7 @@ final class IncomingTransfer {
       }
       ranges.add(new ByteRange(from, each.start() + each.file().sizeBytes()));
     }
-    return ranges;
+    return List.copyOf(ranges);
   }
 
   private long position(Missing each) {

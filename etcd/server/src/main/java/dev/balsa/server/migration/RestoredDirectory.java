@@ -132,7 +132,7 @@ public record RestoredDirectory(
         long length = bytes.getLong() << Byte.SIZE >>> Byte.SIZE;
         long padded = (length + 7) & -8;
         if (length == 0) {
-          return records;
+          return List.copyOf(records);
         } else if (padded > bytes.remaining()) {
           break;
         }
@@ -142,7 +142,9 @@ public record RestoredDirectory(
                 .build());
         bytes.position(bytes.position() + (int) padded);
       }
-      return bytes.limit() < WAL_BYTES_MAX && !bytes.hasRemaining() ? records : List.of();
+      return bytes.limit() < WAL_BYTES_MAX && !bytes.hasRemaining()
+          ? List.copyOf(records)
+          : List.of();
     } catch (InvalidProtocolBufferException torn) {
       return List.of();
     }

@@ -153,6 +153,7 @@ public final class ContentionBackoff {
   }
 
   /** Returns a future that completes when the caller is first in line. */
+  @SuppressWarnings("UndefinedEquals") // The set compares futures by identity.
   private synchronized CompletableFuture<Boolean> enter(Bytes key) {
     var line = lines.computeIfAbsent(key, absent -> new LinkedHashSet<>());
     CompletableFuture<Boolean> first = new CompletableFuture<>();

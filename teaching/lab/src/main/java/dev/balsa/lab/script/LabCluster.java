@@ -351,7 +351,7 @@ public final class LabCluster implements AutoCloseable {
         lines.add(hasSize ? name + " " + Files.size(path) : name);
       }
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   /** Stops all nodes and then completes the recording. */
