@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 /** A Curator client of one ZooKeeper server. */
 record CuratorClient(CuratorFramework curator) implements Client {
   private static final String KEY = "/key";
+  private static final String WAS_CLOSED = "-was-closed";
 
   static CuratorClient connect(String endpoint) throws IOException, InterruptedException {
     CuratorFramework curator =
@@ -160,14 +161,20 @@ record CuratorClient(CuratorFramework curator) implements Client {
 
   @Override
   public Task closeLatch(String name) throws Exception {
-    var barrier = new DistributedBarrier(curator, "/" + name);
-    barrier.setBarrier();
-    return barrier::removeBarrier;
+    var create = curator.transactionOp();
+    curator
+        .transaction()
+        .forOperations(
+            create.create().forPath("/" + name), create.create().forPath("/" + name + WAS_CLOSED));
+    return new DistributedBarrier(curator, "/" + name)::removeBarrier;
   }
 
   @Override
   public void awaitLatch(String name) throws Exception {
-    sync();
+    // Even after a sync, a read can miss the latch, which would then count as open.
+    while (curator.checkExists().forPath("/" + name + WAS_CLOSED) == null) {
+      Thread.yield();
+    }
     new DistributedBarrier(curator, "/" + name).waitOnBarrier();
   }
 
