@@ -35,17 +35,16 @@ public interface LocalMachine<M, C, R extends @Nullable Object> extends Distribu
    *       {@code ArrayList}, and its views and wrappers, such as {@code keySet()} and {@code
    *       Collections.unmodifiableMap}, are copied. The exception is a view whose keys differ only
    *       in identity.
-   *   <li>So are such objects within arrays, lists, the values of maps, {@code Optional}s and
-   *       records, at any depth. The keys of maps and the elements of sets and of an {@code
-   *       ArrayDeque} are not.
-   *   <li>A record, an {@code Optional}, and an unmodifiable collection from {@code of}, {@code
-   *       copyOf} or {@code Stream.toList} are copied only if they contain something that is. A
-   *       record is rebuilt from its accessors with its canonical constructor, unless its module
-   *       denies Balsa access to these.
+   *   <li>So are such objects within arrays, lists, the values of maps and {@code Optional}s, at
+   *       any depth. The keys of maps and the elements of sets and of an {@code ArrayDeque} are
+   *       not.
+   *   <li>An {@code Optional}, and an unmodifiable collection from {@code of}, {@code copyOf} or
+   *       {@code Stream.toList} are copied only if they contain something that is.
    * </ul>
    *
    * <p>The query must copy any other mutable object itself, such as an instance of its own class, a
-   * {@code PriorityQueue} or a collection of {@code java.util.concurrent}.
+   * {@code PriorityQueue} or a collection of {@code java.util.concurrent}. A record is returned as
+   * it is, so the query must also copy what it puts into one.
    *
    * @param <T> the type of the result
    * @param query computes the result from the state machine

@@ -1,18 +1,13 @@
 package dev.balsa.internal.local;
 
-import dev.balsa.internal.values.Immutable;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Array;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.RecordComponent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -32,9 +27,10 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the arrays and the collections of {@code java.util} that a query returns, also within
- * records, because they may be the state itself, which later commands change on another thread.
- * What holds nothing to copy, and cannot change, is returned as it is.
+ * Copies the arrays and the collections of {@code java.util} that a query returns, because they may
+ * be the state itself, which later commands change on another thread. What holds nothing to copy,
+ * and cannot change, is returned as it is. So is a record, because only its constructor could copy
+ * it, and that may change the components.
  */
 final class QueryResults {
   /** The number of parts from which an unchanging value is not examined again for each read. */
@@ -55,14 +51,11 @@ final class QueryResults {
   /** The copy of each container, which a result may reach repeatedly, or in a cycle. */
   private final IdentityHashMap<Object, Object> copies = new IdentityHashMap<>();
 
-  /** Replaces recursion, because a chain of records may be deeper than the thread's stack. */
+  /** Replaces recursion, because a chain of lists may be deeper than the thread's stack. */
   private final Deque<Visit> path = new ArrayDeque<>();
 
   /** The copies that still have the elements of their originals. */
   private final Deque<Object> shallow = new ArrayDeque<>();
-
-  /** Looking these up takes far longer than calling them. */
-  private final Map<Class<?>, Method[]> accessors = new HashMap<>();
 
   private int examined;
 
@@ -126,12 +119,7 @@ final class QueryResults {
     } else {
       copies.put(
           value,
-          switch (value) {
-            case Optional<?> optional -> optional.map(this::copyOf);
-            case Record record ->
-                construct(record, visit.parts.stream().map(this::copyOf).toArray());
-            default -> startCopy(value);
-          });
+          value instanceof Optional<?> optional ? optional.map(this::copyOf) : startCopy(value));
     }
   }
 
@@ -149,12 +137,8 @@ final class QueryResults {
   }
 
   private static boolean mayNeedCopy(@Nullable Object value) {
-    return switch (value) {
-      case null -> false;
-      case Record _ -> !Immutable.is(value);
-      default ->
-          value.getClass().isArray() || value.getClass().getPackageName().equals("java.util");
-    };
+    return value != null
+        && (value.getClass().isArray() || value.getClass().getPackageName().equals("java.util"));
   }
 
   private static int slot(Object value) {
@@ -166,10 +150,9 @@ final class QueryResults {
     return remembered != null && remembered.refersTo(value);
   }
 
-  /** Returns the parts of a record, an optional, or a result of {@code List.of} or the like. */
-  private @Nullable Collection<?> fixedParts(Object value) {
+  /** Returns the parts of an optional, or of a result of {@code List.of} or the like. */
+  private static @Nullable Collection<?> fixedParts(Object value) {
     return switch (value) {
-      case Record record -> components(record);
       case Optional<?> optional -> optional.stream().toList();
       case Object _
           when !value.getClass().getName().startsWith("java.util.ImmutableCollections$") ->
@@ -178,42 +161,6 @@ final class QueryResults {
       case List<?> list -> list;
       default -> List.of();
     };
-  }
-
-  /** Returns none if the record's module hides them. */
-  private List<@Nullable Object> components(Record record) {
-    List<@Nullable Object> components = new ArrayList<>();
-    try {
-      for (Method getter : accessors.computeIfAbsent(record.getClass(), QueryResults::accessors)) {
-        if (!getter.trySetAccessible()) {
-          return new ArrayList<>();
-        }
-        components.add(getter.invoke(record));
-      }
-      return components;
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("cannot read the record " + record.getClass().getName(), e);
-    }
-  }
-
-  private Object construct(Record original, @Nullable Object[] components) {
-    Class<?> type = original.getClass();
-    Method[] getters = accessors.computeIfAbsent(type, QueryResults::accessors);
-    try {
-      Constructor<?> constructor =
-          type.getDeclaredConstructor(
-              Arrays.stream(getters).map(Method::getReturnType).toArray(Class<?>[]::new));
-      constructor.setAccessible(true);
-      return constructor.newInstance(components);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("cannot copy the record " + type.getName(), e);
-    }
-  }
-
-  private static Method[] accessors(Class<?> record) {
-    return Arrays.stream(record.getRecordComponents())
-        .map(RecordComponent::getAccessor)
-        .toArray(Method[]::new);
   }
 
   /** Returns null for an object that this class cannot copy. */

@@ -65,7 +65,19 @@ class QueryResultsTest {
     assertThat(QueryResults.copy(twins.keySet())).hasSize(2);
   }
 
-  private record Page<T>(int number, T content) {}
+  private record Newest(List<Integer> first) {
+    Newest {
+      first = new ArrayList<>(first.reversed());
+    }
+  }
+
+  @Test
+  void recordIsNotConstructedAgain() {
+    Newest result = new Newest(List.of(1, 2));
+    assertThat(QueryResults.copy(result)).isSameAs(result);
+    assertThat(QueryResults.copy(new ArrayList<>(List.of(result))).getFirst().first())
+        .containsExactly(2, 1);
+  }
 
   /** Nests a leaf in drawn containers, none of which can change. */
   private static Object nest(Object leaf, long seed) {
@@ -73,11 +85,10 @@ class QueryResultsTest {
     Object value = leaf;
     for (int depth = 0; depth < 4; depth++) {
       value =
-          switch (random.nextInt(5)) {
+          switch (random.nextInt(4)) {
             case 0 -> List.of("first", value, "last");
             case 1 -> Map.of("key", value);
             case 2 -> Optional.of(value);
-            case 3 -> new Page<>(depth, value);
             default ->
                 Stream.concat(Stream.generate(() -> null).limit(300), Stream.of(value)).toList();
           };
@@ -107,7 +118,7 @@ class QueryResultsTest {
     Map<Integer, Object> large =
         IntStream.range(0, 20_000)
             .boxed()
-            .collect(Collectors.toUnmodifiableMap(i -> i, i -> new Page<>(i, List.of(i))));
+            .collect(Collectors.toUnmodifiableMap(i -> i, i -> List.of(List.of(i))));
     var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     QueryResults.copy(large);
     long before = threads.getCurrentThreadAllocatedBytes();
@@ -118,7 +129,7 @@ class QueryResultsTest {
   private static Object chain(Object end) {
     Object chain = end;
     for (int i = 0; i < 30_000; i++) {
-      chain = new Page<>(i, List.of(Optional.of(chain)));
+      chain = List.of(i, Optional.of(chain));
     }
     return chain;
   }
@@ -132,12 +143,12 @@ class QueryResultsTest {
   }
 
   @Test
-  void recordsThatAnEarlierReadHasExaminedAreSkipped() {
+  void listsThatAnEarlierReadHasExaminedAreSkipped() {
     Object constant = chain("end");
     var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     QueryResults.copy(constant);
     long before = threads.getCurrentThreadAllocatedBytes();
-    QueryResults.copy(new Page<>(0, constant));
+    QueryResults.copy(List.of(constant));
     assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(1 << 20);
   }
 
