@@ -48,17 +48,19 @@ public interface DistributedCounter {
   long addAndGet(long delta);
 
   /**
-   * Like {@link #addAndGet(long)}, but a counter that this call creates is deleted after a time to
-   * live, like {@linkplain DistributedMap#put(Object, Object, Duration) an entry of a map}. No
-   * addition changes when an existing counter expires, or makes a permanent one expire. {@link
-   * #set} and {@link #compareAndSet} make a counter permanent.
+   * Like {@link #addAndGet(long)}, but a counter that is absent or permanent gets a time to live,
+   * after which it is deleted like {@linkplain DistributedMap#put(Object, Object, Duration) an
+   * entry of a map}. No addition changes a time to live that the counter already has. {@link #set}
+   * and {@link #compareAndSet} make a counter permanent.
    *
    * @param delta the amount, which may be negative
-   * @param timeToLive the minimum lifetime of a new counter; positive and at most 100 years
+   * @param timeToLive the minimum lifetime of a counter that has none; positive and at most 100
+   *     years
    * @return the new value
    * @throws IllegalArgumentException if the time to live is out of range
    * @throws dev.balsa.exception.RejectedException with the reason {@code FAILED_PRECONDITION} if
-   *     the sum overflows or the stored value is not a number
+   *     the sum overflows or the stored value is not a number, or {@code CONFLICT} if other writes
+   *     keep changing a permanent counter until the request timeout
    */
   long addAndGet(long delta, Duration timeToLive);
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Balsa;
 import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RejectedException.Reason;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedMap;
@@ -126,6 +127,28 @@ interface StateContract extends Deployment {
     brief.addAndGet(1, Duration.ofMillis(1));
     Await.until("the counter has expired", () -> brief.get() == 0);
     assertThat(lasting.get()).isEqualTo(6);
+  }
+
+  @Test
+  default void aPermanentCounterGetsTheTimeToLiveOfAnAddition() {
+    DistributedCounter logins = first().counter(newName());
+    DistributedCounter inTransaction = first().counter(newName());
+    DistributedCounter full = first().counter(newName());
+    Duration brief = Duration.ofMillis(1);
+    logins.set(4);
+    inTransaction.add(7);
+    full.set(Long.MAX_VALUE);
+
+    assertThatThrownBy(() -> full.addAndGet(1, brief))
+        .isInstanceOfSatisfying(
+            RejectedException.class,
+            e -> assertThat(e.reason()).isEqualTo(RejectedException.Reason.FAILED_PRECONDITION));
+    assertThat(logins.addAndGet(1, brief)).isEqualTo(5);
+    assertThat(first().<Long>transaction(tx -> inTransaction.within(tx).addAndGet(1, brief)))
+        .isEqualTo(8);
+
+    Await.until("the counters have expired", () -> logins.get() + inTransaction.get() == 0);
+    assertThat(full.get()).as("a failed call sets no time to live").isEqualTo(Long.MAX_VALUE);
   }
 
   @Test

@@ -42,7 +42,7 @@ public final class CounterRecipe implements DistributedCounter {
 
   @Override
   public long addAndGet(long delta, Duration timeToLive) {
-    return handle.add(delta, timeToLive).await();
+    return handle.add(delta, timeToLive);
   }
 
   @Override

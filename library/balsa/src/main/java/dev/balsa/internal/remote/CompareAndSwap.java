@@ -8,7 +8,6 @@ import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
@@ -50,7 +49,10 @@ sealed interface CompareAndSwap {
     return switch (request) {
       case AddRequest add -> new Add(add);
       case TxnRequest txn
-          when txn.failure().size() == 1 && txn.failure().getFirst() instanceof AddRequest add ->
+          when txn.failure().size() == 1
+              && txn.failure().getFirst() instanceof TxnRequest existing
+              && existing.success().size() == 1
+              && existing.success().getFirst() instanceof AddRequest add ->
           new CreateOrAdd(txn, new Add(add));
       case PutSequentialRequest put -> new PutSequential(put, tails);
       case TakeRequest take -> new Take(take, heads);
@@ -76,13 +78,8 @@ sealed interface CompareAndSwap {
 
     @Override
     public Swap plan(TxnResponse state) {
-      KeyValue old = range(state, 0).kvs().stream().findFirst().orElse(null);
-      long sum;
-      try {
-        sum = Math.addExact(old == null ? 0 : Long.parseLong(old.value().utf8()), request.delta());
-      } catch (ArithmeticException | NumberFormatException impossible) {
-        throw new KvException(KvError.NO_SUM);
-      }
+      KeyValue old = KeyHandle.first(range(state, 0));
+      long sum = KeyHandle.sum(old, request.delta());
       return new Swap(
           txn(
               List.of(Compare.unchanged(request.key(), old == null ? 0 : old.modRevision())),
@@ -92,7 +89,10 @@ sealed interface CompareAndSwap {
     }
   }
 
-  /** Emulates a transaction that creates a key if it is absent, and otherwise adds to it. */
+  /**
+   * Emulates the transaction of {@link KeyHandle#add}, which creates a key that is absent, adds to
+   * one that has a lease, and reads a permanent one.
+   */
   record CreateOrAdd(TxnRequest request, Add add) implements CompareAndSwap {
     @Override
     public TxnRequest read() {
@@ -101,17 +101,24 @@ sealed interface CompareAndSwap {
 
     @Override
     public Plan plan(TxnResponse state) {
-      if (range(state, 0).kvs().isEmpty()) {
+      KeyValue old = KeyHandle.first(range(state, 0));
+      if (old == null) {
         return new Swap(
             new TxnRequest(request.compare(), request.success(), List.of()), written -> written);
+      } else if (old.lease() == 0) {
+        return new Done(existing(new TxnResponse(state.revision(), false, state.responses())));
       }
       Swap addition = add.plan(state);
       return new Swap(
           addition.txn(),
           written -> {
             var sum = addition.response().apply(written).as(AddResponse.class);
-            return new TxnResponse(written.revision(), false, List.of(sum));
+            return existing(new TxnResponse(written.revision(), true, List.of(sum)));
           });
+    }
+
+    private static TxnResponse existing(TxnResponse nested) {
+      return new TxnResponse(nested.revision(), false, List.of(nested));
     }
   }
 

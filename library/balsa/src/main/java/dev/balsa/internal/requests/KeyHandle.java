@@ -5,11 +5,14 @@ import dev.balsa.core.Bytes;
 import dev.balsa.exception.CodecException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.backend.ErrorContext;
+import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RequestOp;
@@ -108,14 +111,57 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
     return putIf(exists(), move, timeToLive, List.of()).as(TxnResponse::succeeded);
   }
 
-  /** Adds to a number, which gets a time to live if it is absent. The result is the sum. */
-  public KeyWrite<Long> add(long delta, Duration timeToLive) {
-    PutRequest first = PutRequest.of(key, Bytes.utf8(Long.toString(delta)));
-    return putIf(Compare.absent(key), first, timeToLive, List.of(new AddRequest(key, delta)))
-        .as(response ->
-            response.succeeded()
-                ? delta
-                : response.responses().getFirst().as(AddResponse.class).sum());
+  /** Adds to a number, which gets a time to live unless it has one, and returns the sum. */
+  public long add(long delta, Duration timeToLive) {
+    long deadlineNanos = requests.cluster().deadlineNanos();
+    Expiry expiry = new Expiry.After(timeToLive);
+    List<RequestOp> addIfExpiring =
+        List.of(
+            new TxnRequest(
+                List.of(Compare.of(key, Compare.Target.LEASE, Compare.Relation.NOT_EQUAL, 0)),
+                List.of(new AddRequest(key, delta)),
+                List.of(RangeRequest.of(key))));
+    while (true) {
+      TxnResponse created =
+          putIf(Compare.absent(key), puttingNumber(delta), timeToLive, addIfExpiring).await();
+      if (created.succeeded()) {
+        return delta;
+      }
+      TxnResponse added = created.responses().getFirst().as(TxnResponse.class);
+      if (added.succeeded()) {
+        return added.responses().getFirst().as(AddResponse.class).sum();
+      }
+      // One write cannot both add to a key and change its lease.
+      KeyValue permanent = pair(added);
+      long sum;
+      try {
+        sum = sum(permanent, delta);
+      } catch (KvException impossible) {
+        throw Failures.convert(impossible, ErrorContext.of(key));
+      }
+      PutRequest put = puttingNumber(sum);
+      if (writing(put, expiry, attempt(permanent, put, expiry)).await().succeeded()) {
+        return sum;
+      }
+      requests.cluster().rejectConflictAfter(deadlineNanos, key);
+    }
+  }
+
+  /**
+   * Adds to the number of a pair, or to 0 for null, as the store does for an {@link AddRequest}.
+   *
+   * @throws KvException if the sum overflows, or the value is not a number
+   */
+  public static long sum(@Nullable KeyValue pair, long delta) {
+    try {
+      return Math.addExact(pair == null ? 0 : Long.parseLong(pair.value().utf8()), delta);
+    } catch (ArithmeticException | NumberFormatException impossible) {
+      throw new KvException(KvError.NO_SUM);
+    }
+  }
+
+  private PutRequest puttingNumber(long number) {
+    return PutRequest.of(key, Bytes.utf8(Long.toString(number)));
   }
 
   private KeyWrite<TxnResponse> putIf(

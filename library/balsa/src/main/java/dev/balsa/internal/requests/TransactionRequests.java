@@ -245,12 +245,7 @@ public final class TransactionRequests implements StoreRequests {
 
   private AddResponse add(AddRequest add) {
     KeyValue old = get(add.key());
-    long sum;
-    try {
-      sum = sum(old == null ? 0 : Long.parseLong(old.value().utf8()), add.delta());
-    } catch (NumberFormatException e) {
-      throw new KvException(KvError.NO_SUM);
-    }
+    long sum = KeyHandle.sum(old, add.delta());
     Bytes text = Bytes.utf8(Long.toString(sum));
     put(PutRequest.of(add.key(), text).withLease(old == null ? 0 : old.lease()));
     return new AddResponse(revision, sum);

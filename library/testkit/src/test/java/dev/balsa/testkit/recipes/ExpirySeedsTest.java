@@ -3,6 +3,7 @@ package dev.balsa.testkit.recipes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.testing.CampaignPart;
@@ -70,6 +71,31 @@ class ExpirySeedsTest {
           .as("no counter is permanent")
           .isNotEmpty()
           .allMatch(change -> change.after().lease() != 0);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void anAdditionWithATimeToLiveNeverLeavesACounterPermanent(long seed) {
+    try (RecipeRun run = new RecipeRun(seed)) {
+      Set<String> expiring = new HashSet<>();
+      run.play(program -> {
+        Duration start = run.cluster.elapsed();
+        String name = "w" + start.toSeconds();
+        DistributedCounter counter = program.balsa.counter(name);
+        counter.add(1);
+        long sum = counter.addAndGet(1, ofSeconds(20));
+        if (run.cluster.elapsed().minus(start).toSeconds() < 10) {
+          assertThat(expiring.add("/counter/" + name + "=" + sum)).as("each sum is new").isTrue();
+        }
+      });
+
+      assertThat(
+              run.history("/counter/")
+                  .filter(change -> change.after() != null && change.after().lease() != 0)
+                  .map(change -> change.key().utf8() + "=" + change.after().value().utf8()))
+          .isNotEmpty()
+          .containsAll(expiring);
     }
   }
 
