@@ -104,7 +104,7 @@ class InstanceConfiguration {
   /** Delays the beans that depend on Balsa, so that their constructors can use it. */
   private static void awaitCluster(Balsa balsa, @Nullable Duration timeout)
       throws InterruptedException {
-    if (timeout == null || balsa.waitUntilReady(timeout)) {
+    if (timeout == null || waitUnlessExiting(balsa, timeout)) {
       return;
     }
     CompletableFuture<?> terminated = balsa.terminated();
@@ -117,6 +117,23 @@ class InstanceConfiguration {
                 + " members, and check that they can be reached.")
             .formatted(timeout.toMillis()),
         null);
+  }
+
+  /**
+   * After a signal, Spring waits for a start that is under way, and interrupts only a wait without
+   * a time limit.
+   *
+   * @throws IllegalStateException if the JVM is shutting down
+   */
+  private static boolean waitUnlessExiting(Balsa balsa, Duration timeout)
+      throws InterruptedException {
+    Thread hook = new Thread(Thread.currentThread()::interrupt, "balsa-startup-interrupt");
+    Runtime.getRuntime().addShutdownHook(hook);
+    try {
+      return balsa.waitUntilReady(timeout);
+    } finally {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    }
   }
 
   private static BalsaMember startLocal(MemberBuilder builder, Shutdown shutdown)
