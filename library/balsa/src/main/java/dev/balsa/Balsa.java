@@ -503,8 +503,9 @@ public interface Balsa extends AutoCloseable {
   /**
    * Returns a future that completes when this instance has stopped. It completes normally after
    * {@link #close}. It fails with the cause if a member cannot continue, for example with a {@link
-   * dev.balsa.exception.BalsaStartException} if it is fenced or too old for the cluster, and if the
-   * cluster rejects a {@linkplain ClientBuilder#lazy lazy} client. Dependent actions may block.
+   * dev.balsa.exception.BalsaStartException} if it is fenced or too old for the cluster. It also
+   * fails if the cluster rejects a {@linkplain ClientBuilder#lazy lazy} client, and if a client's
+   * endpoint turns out to be {@code etcd grpc-proxy}. Dependent actions may block.
    *
    * <p>All callers share the future, so polling it keeps no memory, and completing or canceling it
    * has no effect. Its {@code copy}, {@code orTimeout} and {@code completeOnTimeout} return a new

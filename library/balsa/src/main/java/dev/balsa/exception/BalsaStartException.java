@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when a member cannot start or a client cannot connect. Also reports that a running member
- * or a lazy client has stopped for a reason that would prevent it from starting. The message says
+ * or a client has stopped for a reason that would prevent it from starting. The message says
  * what to do next.
  */
 public final class BalsaStartException extends BalsaException {
@@ -57,7 +57,9 @@ public final class BalsaStartException extends BalsaException {
     /** The cluster rejected a client's password, or requires a login. */
     LOGIN_FAILED,
     /** A client requires exactly-once writes, but the cluster is etcd. */
-    EXACTLY_ONCE_UNSUPPORTED
+    EXACTLY_ONCE_UNSUPPORTED,
+    /** A client has found out that its endpoint is {@code etcd grpc-proxy}, and has stopped. */
+    UNSUPPORTED_PROXY
   }
 
   private final Kind kind;

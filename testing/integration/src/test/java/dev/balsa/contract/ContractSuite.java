@@ -187,7 +187,6 @@ abstract class ContractSuite
     var ca = SelfSignedCa.create("test", now.minusSeconds(3600), now.plusSeconds(3600));
     ca.write(file("ca.crt"));
     ca.issue("ann", "", List.of()).write(directory, "ann");
-    ca.issue("", "", List.of("localhost")).write(directory, "proxy");
     ca.issue("server", "", List.of("127.0.0.1", "localhost")).write(directory, "server");
     for (int id = 1; id <= MEMBERS_MAX; id++) {
       String uri = CertificateNames.member(MemberConfig.NAME_DEFAULT, id);

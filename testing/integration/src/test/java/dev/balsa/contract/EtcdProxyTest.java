@@ -2,152 +2,127 @@ package dev.balsa.contract;
 
 import static dev.balsa.contract.Deployment.newName;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Balsa;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.rpc.LeaseLeasesRequest;
+import dev.balsa.etcd.rpc.LeaseRevokeRequest;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.faults.ChildProcess;
+import dev.balsa.faults.LocalCluster;
+import dev.balsa.faults.MemberCommand;
 import dev.balsa.recipes.Hold;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.Prerequisites;
-import dev.balsa.testing.Seeds;
 import dev.balsa.testing.SystemTest;
-import dev.balsa.testing.TestConfiguration;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.time.Duration;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.api.parallel.Resources;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the short contract on clients that reach etcd through its {@code grpc-proxy}. */
+/** A client works through {@code etcd gateway}, and stops behind {@code etcd grpc-proxy}. */
 @SystemTest
-class EtcdProxyTest extends ContractSuite {
-  private final List<String> command = new ArrayList<>();
-  private List<InetSocketAddress> proxy = List.of();
-  private @Nullable Process process;
+class EtcdProxyTest {
+  @TempDir Path directory;
 
-  /** The proxy sends no token with its renewals, so no lease lasts if etcd has authentication. */
-  EtcdProxyTest() {
-    super(new TestConfiguration(false, false, TestConfiguration.of(Seeds.FIRST + 1).tls(), false));
+  private final List<AutoCloseable> resources = new ArrayList<>();
+  private InetSocketAddress server;
+
+  @AfterEach
+  void stop() throws Exception {
+    for (AutoCloseable resource : resources.reversed()) {
+      resource.close();
+    }
   }
 
-  @Override
-  List<InetSocketAddress> start() throws Exception {
+  /** Starts etcd and one of its proxies, and returns a client of the proxy. */
+  private Balsa connectThrough(String proxy, String... flags) throws Exception {
     String etcd = Prerequisites.program("etcd").toString();
-    InetSocketAddress server = ports(startServers(1, List.of(etcd), List.of())).getFirst();
-    proxy = List.of(new InetSocketAddress(server.getAddress(), Ports.reserve()));
-    command.addAll(
-        List.of(
-            etcd,
-            "grpc-proxy",
-            "start",
-            "--endpoints=127.0.0.1:" + server.getPort(),
-            "--listen-addr=127.0.0.1:" + proxy.getFirst().getPort(),
-            "--data-dir=" + file("proxy")));
-    if (configuration.tls()) {
-      // The proxy refuses a certificate with a common name, which would be every caller's user.
-      command.add("--cacert=" + file("ca.crt"));
-      command.add("--cert=" + file("proxy.crt"));
-      command.add("--key=" + file("proxy.key"));
-      command.add("--cert-file=" + file("server.crt"));
-      command.add("--key-file=" + file("server.key"));
-    }
-    startProxy();
-    closeLater(this::stopProxy);
-    return proxy;
-  }
-
-  private void startProxy() throws Exception {
-    process =
-        new ProcessBuilder(command)
+    var cluster = LocalCluster.start(1, MemberCommand.etcd(List.of(etcd)), directory);
+    resources.add(cluster);
+    server = cluster.member(1).clientAddress();
+    var address = new InetSocketAddress(server.getAddress(), Ports.reserve());
+    var command =
+        new ProcessBuilder(
+                etcd,
+                proxy,
+                "start",
+                "--endpoints=127.0.0.1:" + server.getPort(),
+                "--listen-addr=127.0.0.1:" + address.getPort())
             .redirectErrorStream(true)
-            .redirectOutput(file("proxy.log").toFile())
-            .start();
-    Await.until(
-        "the proxy listens",
-        () -> Files.readString(file("proxy.log")).contains("started gRPC proxy"));
+            .redirectOutput(directory.resolve("proxy.log").toFile());
+    command.command().addAll(List.of(flags));
+    resources.add(new ChildProcess(command)::kill);
+    Balsa client = ContractSuite.client(List.of(address)).connect();
+    resources.add(client);
+    return client;
   }
 
-  private void stopProxy() throws InterruptedException {
-    Objects.requireNonNull(process).destroyForcibly().waitFor();
+  private Balsa connectThroughGrpcProxy() throws Exception {
+    return connectThrough("grpc-proxy", "--data-dir=" + directory.resolve("proxy"));
   }
 
-  @Override
-  List<Balsa> twoInstances() {
-    return List.of(newInstance(), newInstance());
-  }
-
-  @Override
-  public boolean has(Feature feature) {
-    return false;
-  }
-
-  @Test
-  void eachFollowerSeesOnlyItsOwnMap() {
-    String name = newName();
-    Map<String, Map<String, String>> seen = new ConcurrentHashMap<>();
-    Map<String, Map<String, String>> expected = new HashMap<>();
-    try (Balsa client = newInstance()) {
-      for (int i = 0; i < 20; i++) {
-        String map = name + i;
-        client.map(map, String.class).follow(state -> seen.put(map, state));
-        // The proxy does not reuse the numbers of canceled watchers either.
-        client.map(map, String.class).listen(_ -> {}).close();
-        expected.put(map, Map.of("owner", map));
-      }
-      until("all followers have started", () -> seen.size() == expected.size());
-      expected.forEach((map, entries) -> second().map(map, String.class).putAll(entries));
-      until("each follower has its own entry", () -> seen.equals(expected));
-    }
-  }
-
-  @Test
-  @ResourceLock(Resources.GLOBAL)
-  void followersSurviveACompactionAndARestartOfTheProxy() throws Exception {
-    String name = newName();
-    Map<String, Object> seen = new ConcurrentHashMap<>();
-    try (Balsa a = newInstance();
-        Balsa b = newInstance();
-        Balsa c = newInstance()) {
-      for (Balsa client : List.of(a, b, c)) {
-        String id = "client " + System.identityHashCode(client);
-        client.map(name, Integer.class).follow(state -> seen.put(id, state.getOrDefault("k", 0)));
-        client.value(name, Integer.class).follow(state -> seen.put(id + "v", state.orElse(0)));
-      }
-      for (int round = 1; round <= 3; round++) {
-        Integer value = round;
-        // The key after the map's range must not appear in it.
-        first().value(name + "0", String.class).set("neighbor");
-        first().map(name, Integer.class).put("k", value);
-        first().value(name, Integer.class).set(value);
-        until(
-            "all followers have the value " + value,
-            () -> seen.values().stream().filter(value::equals).count() == 6);
-        if (round < 3) {
-          first().counter(name).add(1);
-          first().counter(name).add(1);
-          compact(first().map(name, Integer.class).page(1).revision());
-          stopProxy();
-          startProxy();
-          assertThat(first().waitUntilReady(Await.TIMEOUT)).isTrue();
-        }
+  private void revokeAllLeases() {
+    try (var operator = new EtcdClient(server, ContractSuite.OPERATOR)) {
+      for (var lease :
+          operator
+              .call(Rpc.LEASE_LEASES, LeaseLeasesRequest.getDefaultInstance())
+              .getLeasesList()) {
+        operator.call(
+            Rpc.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setID(lease.getID()).build());
       }
     }
   }
 
+  private static void assertStopped(Balsa client, String sign) throws InterruptedException {
+    assertThat(Await.failure(client.terminated()))
+        .hasMessageContainingAll("etcd grpc-proxy", sign, "etcd gateway")
+        .isInstanceOfSatisfying(
+            BalsaStartException.class,
+            e -> assertThat(e.kind()).isEqualTo(BalsaStartException.Kind.UNSUPPORTED_PROXY));
+    assertThat(client.waitUntilReady(Await.TIMEOUT)).isFalse();
+    assertThatThrownBy(() -> client.counter(newName()).get()).hasMessageContaining("grpc-proxy");
+  }
+
   @Test
-  void holdOutlastsTheTimeToLiveOfItsLease() throws Exception {
-    String name = newName();
-    try (Balsa client = configuredClient(proxy).leaseTtl(Duration.ofSeconds(6)).connect();
-        Hold hold = client.lock(name).acquire()) {
-      assertThat(second().lock(name).tryAcquire(Duration.ofSeconds(7))).isNull();
+  void watchThroughTheGrpcProxyStopsTheClient() throws Exception {
+    Balsa client = connectThroughGrpcProxy();
+    var _ = client.map(newName(), String.class).listen(_ -> {});
+    assertStopped(client, "another ID");
+  }
+
+  @Test
+  void writeAfterTheEndOfALeaseBehindTheGrpcProxyStopsTheClient() throws Exception {
+    Balsa client = connectThroughGrpcProxy();
+    var value = client.value(newName(), String.class);
+    value.set("first");
+    revokeAllLeases();
+    assertThatThrownBy(() -> value.set("second")).isInstanceOf(RequestFailedException.class);
+    assertStopped(client, "missing lease");
+  }
+
+  @Test
+  void gatewayCarriesWatchesLocksAndErrors() throws Exception {
+    Balsa client = connectThrough("gateway");
+    var map = client.map(newName(), String.class);
+    Map<String, String> seen = new ConcurrentHashMap<>();
+    var _ = map.follow(seen::putAll);
+    map.put("first", "1");
+    revokeAllLeases();
+    try (Hold hold = client.lock(newName()).acquire()) {
+      map.put("second", "2");
       assertThat(hold.isHeld()).isTrue();
     }
+    Await.until("the follower has both entries", () -> seen.size() == 2);
+    assertThat(client.terminated()).isNotDone();
   }
 }

@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class FailoverConnection {
   private static final System.Logger LOG = AsyncLogger.of(FailoverConnection.class);
 
-  /** etcd's proxy forwards renewals only every 500 ms. */
-  private static final int RENEWAL_MILLIS_MIN = 700;
-
   /** One attempt of a call. */
   @FunctionalInterface
   interface Call<T> {
@@ -85,7 +82,7 @@ final class FailoverConnection {
     this.threads = threads;
     this.loop = loop;
     this.timeoutMillis = settings.requestTimeoutMillis();
-    this.renewalTimeoutMillis = Math.max(settings.leaseSeconds() * 1000 / 5, RENEWAL_MILLIS_MIN);
+    this.renewalTimeoutMillis = settings.leaseSeconds() * 1000 / 5;
     this.calls = new FailureDetector(timeoutMillis / 4);
     this.renewals = new FailureDetector(renewalTimeoutMillis);
   }

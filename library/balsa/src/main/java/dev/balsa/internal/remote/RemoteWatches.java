@@ -24,7 +24,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,17 +31,15 @@ import org.jspecify.annotations.Nullable;
  * to the event loop, except for the methods of {@link Watch}.
  */
 final class RemoteWatches {
-  /** The reasons with which etcd's proxy rejects a watcher while it cannot use the cluster. */
-  private static final Pattern OUTAGE =
-      Pattern.compile("no leader|leader changed|timed out|server stopped|code = Unavailable");
-
   private final FailoverConnection connection;
   private final EventLoop loop;
   private final Set<RemoteWatch> watches = new LinkedHashSet<>();
   private @Nullable SharedStream stream;
   private boolean isBackingOff;
   private int failures;
-  private long lastWatchId;
+
+  /** A server that ignores the requested IDs counts from 0, and must not match one by chance. */
+  private long lastWatchId = 1 << 20;
 
   /** A revision that the cluster is known to have reached. */
   private long reachedRevision;
@@ -189,8 +186,7 @@ final class RemoteWatches {
     }
 
     void receive(List<Change> part, boolean isFragment) {
-      // A watcher behind a proxy covers a few more keys than were asked for.
-      if (!fragments.add(part.stream().filter(change -> keys.contains(change.key())).toList())) {
+      if (!fragments.add(part)) {
         detach();
         hasGap = true;
         start();
@@ -343,7 +339,6 @@ final class RemoteWatches {
     /** Handles a watcher that the server has ended. etcd's API gives the reason only as text. */
     private void ended(RemoteWatch watch, String reason) {
       if (reason.isEmpty()
-          || OUTAGE.matcher(reason).find()
           || reason.contains(KvError.INVALID_AUTH_TOKEN.text())
           || reason.contains(KvError.AUTH_OLD_REVISION.text())) {
         reopen();

@@ -49,14 +49,18 @@ final class CallFailures {
     return new TransportException(kind, message, failure);
   }
 
-  /**
-   * The gRPC layer of the server or of a proxy rejected the request, or that of the client the
-   * response.
-   */
+  /** Returns whether a failure comes from etcd's proxy, which replaces the status of an error. */
+  static boolean isFromProxy(Throwable thrown) {
+    Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+    return failure instanceof ClientException e
+        && e.code() == Status.Code.UNKNOWN
+        && e.reason().equals(KvError.LEASE_NOT_FOUND.text());
+  }
+
+  /** The gRPC layer of the server rejected the request, or that of the client the response. */
   private static boolean exceedsMessageSize(ClientException failure) {
     return failure.code() == Status.Code.RESOURCE_EXHAUSTED
         && (failure.reason().startsWith("grpc: received message larger than max")
-            || failure.reason().startsWith("trying to send message larger than max")
             || failure.reason().startsWith("gRPC message exceeds maximum size"));
   }
 

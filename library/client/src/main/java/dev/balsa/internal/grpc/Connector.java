@@ -101,15 +101,33 @@ final class Connector {
               try {
                 connectUnless(stopped, balsa);
               } catch (BalsaStartException failure) {
-                if (!stopped.isDone()) {
-                  LOG.log(
-                      System.Logger.Level.ERROR, "The client has stopped. " + failure.getMessage());
-                  balsa.stop(failure);
-                }
+                stop(balsa, failure);
               }
             });
     var _ = stopped.thenRun(thread::interrupt);
     warnWhileAlive(thread, Collections.min(List.of(requestTimeout, interval)), interval);
+  }
+
+  /** Stops the instance that owns the transport if its endpoint turns out to be etcd's proxy. */
+  void stopBehindProxy(RemoteBalsa balsa) {
+    var _ =
+        transport
+            .proxySign()
+            .thenAccept(sign -> {
+              String message =
+                  ("The endpoint is 'etcd grpc-proxy', which the client cannot use: %s. Connect to"
+                          + " the members, or through 'etcd gateway' or another TCP proxy.")
+                      .formatted(sign);
+              var failure = new BalsaStartException(Kind.UNSUPPORTED_PROXY, message, null);
+              threads.start("balsa-client-stop", () -> stop(balsa, failure));
+            });
+  }
+
+  private static void stop(RemoteBalsa balsa, BalsaStartException failure) {
+    if (!balsa.backend().stopped().isDone()) {
+      LOG.log(System.Logger.Level.ERROR, "The client has stopped. " + failure.getMessage());
+      balsa.stop(failure);
+    }
   }
 
   /** Uses a timer, because an attempt can take longer than the interval, or block in a supplier. */

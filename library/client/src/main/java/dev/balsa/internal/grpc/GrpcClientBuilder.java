@@ -164,6 +164,7 @@ public final class GrpcClientBuilder implements ClientBuilder {
             namespace);
     Connector connector = connector();
     var client = new RemoteBalsa(connector.transport(), connector.threads(), settings);
+    connector.stopBehindProxy(client);
     try {
       if (lazy) {
         connector.connectInBackground(client, Duration.ofMinutes(1));

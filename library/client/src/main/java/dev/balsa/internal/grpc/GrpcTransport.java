@@ -55,6 +55,7 @@ final class GrpcTransport implements ClientTransport {
   private final EtcdClient client;
   private final ClientLoop loop;
   private final ClusterIdCheck clusterId = new ClusterIdCheck();
+  private final CompletableFuture<String> proxySign = new CompletableFuture<>();
   private volatile @Nullable GrpcWatchStream watchStream;
 
   /**
@@ -79,6 +80,11 @@ final class GrpcTransport implements ClientTransport {
 
   boolean isOpen() {
     return delay == null;
+  }
+
+  /** Completes with the first evidence that the endpoint is {@code etcd grpc-proxy}. */
+  CompletableFuture<String> proxySign() {
+    return proxySign;
   }
 
   private static TransportException notSent(String reason) {
@@ -174,7 +180,11 @@ final class GrpcTransport implements ClientTransport {
     String reason = delay;
     var stream =
         new GrpcWatchStream(
-            client, receiver, response -> checked(response, response.getHeader()), NEW_THREAD);
+            client,
+            receiver,
+            response -> checked(response, response.getHeader()),
+            () -> proxySign.complete("it gave a watch another ID than the requested one"),
+            NEW_THREAD);
     watchStream = stream;
     if (reason != null) {
       stream.end(notSent(reason));
@@ -271,6 +281,9 @@ final class GrpcTransport implements ClientTransport {
           if (failure == null) {
             result.complete(response);
           } else {
+            if (CallFailures.isFromProxy(failure)) {
+              proxySign.complete("it reported a missing lease with the status UNKNOWN");
+            }
             result.completeExceptionally(CallFailures.convert(failure));
           }
         });

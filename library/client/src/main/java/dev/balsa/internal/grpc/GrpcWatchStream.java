@@ -5,6 +5,7 @@ import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.RangeRequest;
+import dev.balsa.etcd.rpc.WatchCancelRequest;
 import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
@@ -13,6 +14,8 @@ import dev.balsa.internal.remote.TransportException;
 import dev.balsa.internal.remote.WatchReceiver;
 import dev.balsa.kv.requests.KvError;
 import io.grpc.SynchronizationContext;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -22,9 +25,10 @@ final class GrpcWatchStream implements ClientTransport.WatchStream {
   private final EtcdClient client;
   private final WatchReceiver receiver;
   private final Consumer<WatchResponse> checkCluster;
+  private final Runnable onProxy;
   private final Executor background;
   private final AsyncStream<WatchRequest> stream;
-  private final WatchIds ids;
+  private final Queue<WatchCreateRequest> unanswered = new ConcurrentLinkedQueue<>();
 
   /** Serializes the calls of the receiver without a lock, and guards {@link #ended}. */
   private final SynchronizationContext deliveries =
@@ -36,6 +40,7 @@ final class GrpcWatchStream implements ClientTransport.WatchStream {
    * Opens the stream.
    *
    * @param checkCluster throws if a message comes from another cluster
+   * @param onProxy runs if the server ignores the requested ID of a watcher, as etcd's proxy does
    * @param background reports the end of the stream, because gRPC may do so within {@link #close}
    */
   @SuppressWarnings("FutureReturnValueIgnored") // The callback reports the failure.
@@ -43,13 +48,14 @@ final class GrpcWatchStream implements ClientTransport.WatchStream {
       EtcdClient client,
       WatchReceiver receiver,
       Consumer<WatchResponse> checkCluster,
+      Runnable onProxy,
       Executor background) {
     this.client = client;
     this.receiver = receiver;
     this.checkCluster = checkCluster;
+    this.onProxy = onProxy;
     this.background = background;
     stream = client.streamAsync(Rpc.WATCH, response -> deliver(() -> onResponse(response)));
-    ids = new WatchIds(stream::send);
     stream
         .completion()
         .whenComplete((done, failure) ->
@@ -59,12 +65,17 @@ final class GrpcWatchStream implements ClientTransport.WatchStream {
 
   @Override
   public void create(dev.balsa.kv.watch.WatchRequest request) {
-    ids.create(EtcdRequests.watch(request));
+    WatchCreateRequest create = EtcdRequests.watch(request);
+    synchronized (stream) {
+      unanswered.add(create);
+      stream.send(WatchRequest.newBuilder().setCreateRequest(create).build());
+    }
   }
 
   @Override
   public void cancel(long watchId) {
-    ids.cancel(watchId);
+    var cancel = WatchCancelRequest.newBuilder().setWatchId(watchId);
+    stream.send(WatchRequest.newBuilder().setCancelRequest(cancel).build());
   }
 
   @Override
@@ -92,18 +103,15 @@ final class GrpcWatchStream implements ClientTransport.WatchStream {
 
   private void onResponse(WatchResponse response) {
     checkCluster.accept(response);
-    long id = ids.clientId(response.getWatchId());
+    long id = response.getWatchId();
     long revision = response.getHeader().getRevision();
     if (response.getCreated()) {
-      WatchCreateRequest request =
-          response.getCanceled()
-              ? ids.rejected(response.getCancelReason())
-              : ids.created(response.getWatchId());
-      if (request == null) {
-        stream.request(1);
+      WatchCreateRequest request = unanswered.remove();
+      if (!response.getCanceled() && id != request.getWatchId()) {
+        onProxy.run();
         return;
       } else if (!response.getCanceled()) {
-        receiver.onCreated(request.getWatchId(), revision);
+        receiver.onCreated(id, revision);
       } else if (mayBeCausedByToken(response.getCancelReason())) {
         checkPermission(request, response.getCancelReason());
         return;
