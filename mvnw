@@ -153,7 +153,8 @@ MAVEN_HOME="${MAVEN_USER_HOME}/wrapper/dists/${distributionUrlNameMain-}/$(hash_
 
 exec_maven() {
   unset MVNW_VERBOSE MVNW_USERNAME MVNW_PASSWORD MVNW_REPOURL || :
-  exec "$MAVEN_HOME/bin/$MVN_CMD" "$@" || die "cannot exec $MAVEN_HOME/bin/$MVN_CMD"
+  # Balsa: upstream execs Maven.
+  exec "$scriptDir/.mvn/with-verdict" "$MAVEN_HOME/bin/$MVN_CMD" "$@"
 }
 
 if [ -d "$MAVEN_HOME" ]; then

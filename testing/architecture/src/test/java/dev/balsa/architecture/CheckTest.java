@@ -32,7 +32,11 @@ final class CheckTest {
   @BeforeEach
   void copyRunner() throws Exception {
     for (String file :
-        List.of("bin/check", "testing/checks/needs.sh", "testing/checks/commands.sh")) {
+        List.of(
+            "bin/check",
+            ".mvn/with-verdict",
+            "testing/checks/needs.sh",
+            "testing/checks/commands.sh")) {
       Files.createDirectories(root.resolve(file).getParent());
       Files.copy(Sources.root().resolve(file), root.resolve(file), COPY_ATTRIBUTES);
     }
@@ -77,9 +81,24 @@ final class CheckTest {
     }
   }
 
+  @Test
+  void buildEndsWithItsVerdictAndTheTotalOfItsTests() throws Exception {
+    String build =
+        ".mvn/with-verdict sh -c 'printf \"2 0 1\\n3 %d 0\\n\" >>$BALSA_TEST_COUNTS; exit %<d'";
+    assertThat(run(0, build.formatted(0)))
+        .isEqualTo("BUILD SUCCESS\nAll tests: 5 passed, 0 failed, 1 skipped\n");
+    assertThat(run(1, build.formatted(1)))
+        .isEqualTo("BUILD FAILURE\nAll tests: 5 passed, 1 failed, 1 skipped\n");
+    assertThat(run(0, ".mvn/with-verdict echo version")).isEqualTo("version\n");
+  }
+
   private String check(int exitCode, String arguments) throws Exception {
+    return run(exitCode, "bin/check " + arguments);
+  }
+
+  private String run(int exitCode, String command) throws Exception {
     Process process =
-        new ProcessBuilder("sh", "-c", "exec bin/check " + arguments + " >out 2>err")
+        new ProcessBuilder("sh", "-c", "exec " + command + " >out 2>err")
             .directory(root.toFile())
             .start();
     int actual = process.waitFor();

@@ -2,8 +2,13 @@ package dev.balsa.testing;
 
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -52,7 +57,14 @@ public final class ProgressListener implements TestExecutionListener {
             new ProgressListener(
                 console::println, System::nanoTime, Effort.choose(false, false, true));
         session.getLauncher().registerTestExecutionListeners(listener);
-        onClose = () -> listener.printCounts(module);
+        String total = System.getenv("BALSA_TEST_COUNTS");
+        onClose =
+            () -> {
+              listener.printCounts(module);
+              if (total != null) {
+                listener.appendCounts(Path.of(total));
+              }
+            };
       }
     }
 
@@ -99,6 +111,15 @@ public final class ProgressListener implements TestExecutionListener {
     if (passed + failed + skipped > 0) {
       output.accept(
           module + ": " + passed + " passed, " + failed + " failed, " + skipped + " skipped");
+    }
+  }
+
+  /** Adds a line with the counts to the file from which {@code ./mvnw} prints their total. */
+  public synchronized void appendCounts(Path file) {
+    try {
+      Files.writeString(file, passed + " " + failed + " " + skipped + "\n", StandardOpenOption.APPEND);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
