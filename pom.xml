@@ -516,6 +516,8 @@
       <properties>
         <tier.quick>off</tier.quick>
         <tier.lint>lint</tier.lint>
+        <!-- Set by bin/check. -->
+        <errorprone.loader />
         <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -XepOpt:NullAway:AnnotatedPackages=dev.balsa -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand -Xep:NullAway:ERROR -Xep:MissingSummary:OFF ${errorprone.module.args}</errorprone>
       </properties>
       <build>
@@ -544,6 +546,7 @@
                     <compilerArgs combine.children="append">
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>${errorprone.loader}</arg>
                       <arg>${errorprone}</arg>
                     </compilerArgs>
                   </configuration>
@@ -593,9 +596,9 @@
       <properties>
         <tier.quick>off</tier.quick>
         <tier.system>system</tier.system>
-        <!-- These tests mostly wait for timers. -->
-        <forkCount>4</forkCount>
-        <forkCount.bottleneck>4</forkCount.bottleneck>
+        <!-- These tests often wait for timers, but each further JVM must warm up. -->
+        <forkCount>3</forkCount>
+        <forkCount.bottleneck>3</forkCount.bottleneck>
         <surefire.runOrder>alphabetical</surefire.runOrder>
         <balsa.effort>ci</balsa.effort>
       </properties>
@@ -640,6 +643,36 @@
       <properties>
         <tier.quick>none() | quick</tier.quick>
       </properties>
+    </profile>
+
+    <!-- Uses the classes of an earlier build and writes none, so that bin/check can run two tiers in one checkout at the same time. -->
+    <profile>
+      <id>built</id>
+      <properties>
+        <maven.main.skip>true</maven.main.skip>
+        <protobuf.skip>true</protobuf.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <skip>true</skip>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
 
     <!-- -Dtest=Name runs the named tests whatever their tier, and shows their output. -->

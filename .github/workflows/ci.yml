@@ -14,9 +14,30 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  test:
+  # Each check of the group "merge" gets a job.
+  table:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 5
+    outputs:
+      checks: ${{ steps.list.outputs.checks }}
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - id: list
+        run: |
+          bin/check --list --json merge >checks.json
+          echo "checks=$(jq -sc 'map(.check)' checks.json)" >>"$GITHUB_OUTPUT"
+
+  test:
+    name: ${{ matrix.check }}
+    needs: table
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        check: ${{ fromJSON(needs.table.outputs.checks) }}
     steps:
       - uses: actions/checkout@v7
         with:
@@ -36,12 +57,12 @@ jobs:
       - uses: actions/setup-python@v7
       - name: Allow user namespaces, in which some tests use fixed ports
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      - run: .ci/run
+      - run: bin/check --install ${{ matrix.check }}
       - name: Upload the test reports
         if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: test-reports
+          name: test-reports-${{ matrix.check }}
           path: |
             target/check/*.log
             **/target/surefire-reports/

@@ -9,6 +9,39 @@ hour=-Djunit.jupiter.execution.timeout.default=3600
 # tests COMMAND ...: runs Maven, which would also succeed if its selection matched no test.
 tests() { "$@" && { grep -aq ' passed, .* skipped$' "$log" || { echo 'FAIL No test ran.' && return 1; }; }; }
 
+# tier ANNOTATION COMMAND ...: runs Maven on the test classes of those modules that use an annotation, so that the others start no
+# JVM. Under "bin/check changed", it runs only the selected classes, which may have no test of the tier.
+tier() {
+  local directory
+  for directory in */src/test */*/src/test; do
+    if grep -rqw "@$1" "$directory"; then find "$directory" -name '*Test.java'; fi
+  done | if [ "$selection" ]; then grep -Fxf "$selection"; else cat; fi | sed 's,.*/src/test/java/,,' >"$work.classes"
+  if [ -z "$selection" ]; then
+    tests "${@:2}" "-Dsurefire.includesFile=$work.classes"
+  elif [ -s "$work.classes" ]; then
+    "${@:2}" "-Dsurefire.includesFile=$work.classes"
+  fi
+}
+
+# built_tier PROFILE ANNOTATION [OPTION ...]: runs a tier without writing any class, so that it can run beside another one.
+built_tier() { tier "$2" ./mvnw test -fae "-P$1,built" "-DtempDir=surefire-$1" "-Dsurefire.reportNameSuffix=$1" "${@:3}"; }
+
+# yielding COMMAND ...: leaves most of the CPU time to the tests that have real timers. A test may then take very long.
+yielding() { renice -n 10 -p $BASHPID >/dev/null && "$@" "$hour"; }
+
+# Runs the lint tier with one copy of Error Prone, which would otherwise be loaded and compiled again for each module. Under
+# "bin/check changed", only the affected modules are compiled again, but the rules apply to all.
+lint_tier() {
+  local module
+  if [ "$selection" ]; then
+    for module in $affected; do rm -rf "$module/target/classes"; done
+    set -- -Dmaven.clean.skip "$@"
+  fi
+  "$(launcher/find-jdk.sh 25)/bin/javac" -d "$work" testing/style/SharedClassLoader.java || return
+  selection='' MAVEN_OPTS="$(sed -n 's,.*<jvm.optimizing>\(.*\)</.*,\1,p' pom.xml) -Xmx2500m -Xms2500m -Xbootclasspath/a:$work ${MAVEN_OPTS:-}" \
+    tier LintTest ./mvnw verify -fae -Plint -Dmaven.compiler.forceLegacyJavacApi -Derrorprone.loader=-XDprocloader=SharedClassLoader "$@"
+}
+
 # long_tests MODULES CLASSES [OPTION ...]: runs tests with the long effort and the seed of this run.
 long_tests() {
   set -- ./mvnw -pl "$1" -am test "-Dtest=$2" -Dbalsa.effort=long "-Dbalsa.seeds.from=$seed" "${@:3}"

@@ -7,6 +7,8 @@ provide() {
   local need
   for need in $1; do
     case $need in
+      of:*) ;; # for bin/check changed
+      built) (flock 9 && { [ -e "$logs/built" ] || ./mvnw verify -Psystem,browser -DskipTests; } && touch "$logs/built") 9>"$logs/built.lock" ;;
       root) [ "$(id -u)" = 0 ] || missing root ;;
       /*) [ -e "$need" ] || missing "$need" ;;
       micromamba) command -v micromamba >/dev/null || missing micromamba ;;

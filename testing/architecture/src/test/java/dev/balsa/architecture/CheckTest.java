@@ -18,13 +18,15 @@ import org.junit.jupiter.api.io.TempDir;
 final class CheckTest {
   private static final String TABLE =
       """
+      stop    | -     | -      | Waits  | stop() { echo "$*"; sleep 3600 & echo $! >pid; kill $$; wait; }; stop
       bad     | merge | -      | Fails  | echo 'FAIL ATest#a'; false
       counted | merge | -      | Passes | tests printf '%s passed, 0 failed, 1 skipped\\n' 2 3
       empty   | night | -      | Fails  | tests true
       needy   | night | /none  | Fails  | true
       strict  | night | -      | Fails  | . ./strict.sh
       seeded  | -     | -      | Passes | echo "$seed $MAVEN_ARGS"
-      stop    | -     | -      | Waits  | stop() { echo "$*"; sleep 3600 & echo $! >pid; kill $$; wait; }; stop
+      reader  | -     | -      | Waits  | read_pipe() { read -r word <pipe; [ "$word" = ok ]; }; read_pipe &
+      writer  | -     | -      | Passes | write_pipe() { echo "$1" >pipe; }; write_pipe
       """;
 
   @TempDir Path root;
@@ -35,6 +37,7 @@ final class CheckTest {
         List.of(
             "bin/check",
             ".mvn/with-verdict",
+            "testing/checks/changed.sh",
             "testing/checks/needs.sh",
             "testing/checks/commands.sh")) {
       Files.createDirectories(root.resolve(file).getParent());
@@ -72,6 +75,53 @@ final class CheckTest {
     long pid = Long.parseLong(Files.readString(root.resolve("pid")).strip());
     Await.until(
         "sleep has exited", () -> ProcessHandle.of(pid).flatMap(p -> p.info().command()).isEmpty());
+  }
+
+  @Test
+  void checkWithAnAmpersandRunsBesideTheNextAndStillCounts() throws Exception {
+    run(0, "mkfifo pipe");
+    assertThat(check(0, "reader writer -- ok")).endsWith("\n2 passed, 0 failed, 0 skipped\n");
+    assertThat(check(1, "reader writer -- wrong")).contains("not passed: bin/check reader\n");
+  }
+
+  @Test
+  void changedRunsTheTestsOfTheChangedModulesAndTheirDependents() throws Exception {
+    write("pom.xml", "<module>base</module>\n<module>top</module>\n<module>other</module>\n");
+    write(".gitignore", "target\nout\nerr\n");
+    write("mvnw", "#!/bin/sh\nprintf '[INFO]   from %s/pom.xml\\n' base top\n");
+    write("base/src/test/java/BaseTest.java", "@Test");
+    write("top/src/test/java/TopTest.java", "@Test");
+    write("other/src/test/java/OtherTest.java", "@Test \"docs/guide.md\"");
+    write("base/pom.xml", "");
+    write(
+        "testing/checks/table.txt",
+        """
+        quick | merge | -      | Lists  | list() { cat "${1#*=}"; }; tier Test list
+        extra | merge | of:top | Passes | echo ran extra
+        """);
+    run(0, "sh -c 'chmod +x mvnw && git init && git add -A'");
+    run(0, "git -c user.name=a -c user.email=a -c commit.gpgSign=false commit -m Start");
+    assertThat(check(0, "changed")).doesNotContain("Test.java", "extra");
+
+    write("docs/guide.md", "new");
+    assertThat(tests(check(0, "changed"))).containsExactly("OtherTest.java");
+    Files.delete(root.resolve("docs/guide.md"));
+    write("base/src/test/java/BaseTest.java", "@Test changed");
+    assertThat(tests(check(0, "changed HEAD"))).containsExactly("BaseTest.java");
+    write("base/src/main/java/Base.java", "new");
+    String output = check(0, "changed");
+    assertThat(tests(output)).containsExactly("BaseTest.java", "TopTest.java");
+    assertThat(output).contains("\nran extra\n");
+    assertThat(check(2, "changed no-such-revision")).isEmpty();
+  }
+
+  private static List<String> tests(String output) {
+    return output.lines().filter(line -> line.endsWith("Test.java")).toList();
+  }
+
+  private void write(String file, String text) throws Exception {
+    Files.createDirectories(root.resolve(file).getParent());
+    Files.writeString(root.resolve(file), text);
   }
 
   @Test

@@ -75,7 +75,7 @@ final class RunnersTest {
     assertThat(TABLE.lines()).allMatch(line -> line.matches("|#.*|" + row));
     assertThat(words(TABLE, "(?m)^([a-z0-9-]+)"))
         .doesNotHaveDuplicates()
-        .doesNotContain("merge", "night", "release");
+        .doesNotContain("merge", "night", "release", "changed");
   }
 
   /** A fixture is in the campaign if a test that uses it is. */
