@@ -13,6 +13,7 @@ import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.server.ExitCode;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
@@ -317,6 +318,7 @@ class BackupCommandsTest {
   }
 
   @Test
+  @FaultsTest
   void importAndRestoreWarnOfExceededLimits() throws IOException {
     try (Fixture member = Fixture.start(directory.resolve("data"))) {
       member.run("put", "k".repeat(70_000), "v");

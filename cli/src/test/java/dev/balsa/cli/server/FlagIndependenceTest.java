@@ -191,6 +191,7 @@ class FlagIndependenceTest {
 
   /** Leaves the peer flags to the next test, because loading a peer's key is slow. */
   @Test
+  @FaultsTest
   void flagsAreIndependent() throws Exception {
     writeCertificates();
     model(FLAGS.lines().filter(line -> !line.contains("peer-")))

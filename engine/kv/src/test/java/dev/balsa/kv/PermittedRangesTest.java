@@ -9,6 +9,7 @@ import dev.balsa.kv.auth.User;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.Permission;
 import dev.balsa.kv.requests.Permission.Type;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +68,7 @@ class PermittedRangesTest {
 
   /** Searching the roles in turn would take 2 * 10^11 steps, far beyond the test's timeout. */
   @Test
+  @FaultsTest
   void searchDoesNotVisitEveryRole() {
     int last = 19_999;
     PermittedRanges ranges =

@@ -103,6 +103,7 @@ class ResponseLimitTest {
   /** A command succeeds normally if its response fits, and otherwise changes nothing. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @FaultsTest
   void responseLimitIsEnforcedDeterministically(long seed) {
     Random random = new Random(seed);
     Fixtures.Requests requests = new Fixtures.Requests(seed);

@@ -10,6 +10,7 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -25,6 +26,7 @@ class StoreModelTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  @FaultsTest
   void responsesAndStateMatchModel(long seed) {
     Fixtures.Requests requests = new Fixtures.Requests(seed);
     for (int life = 0; life < 25; life++) {

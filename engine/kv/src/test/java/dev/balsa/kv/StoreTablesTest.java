@@ -20,6 +20,7 @@ import dev.balsa.kv.table.BlockingGuard;
 import dev.balsa.kv.table.MemoryFiles;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.node.FileBackedState.Need;
+import dev.balsa.testing.FaultsTest;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -82,6 +83,7 @@ class StoreTablesTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
+  @FaultsTest
   void responsesDoNotDependOnTables(long seed) throws IOException {
     SplittableRandom random = new SplittableRandom(seed);
     Fixtures.Requests requests = new Fixtures.Requests(seed);

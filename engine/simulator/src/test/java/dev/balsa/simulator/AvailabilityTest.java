@@ -65,7 +65,6 @@ class AvailabilityTest {
   @ParameterizedTest
   @MethodSource("seeds")
   @FaultsTest
-  @QuickTest
   void memberWhoseReadsFailIsUnavailableAndReturns(long seed) {
     Random random = new Random(new SeededRandom(seed).next());
     Scenario cluster = start(seed, random.nextBoolean() ? 3 : 5);
@@ -106,6 +105,7 @@ class AvailabilityTest {
   }
 
   @Test
+  @FaultsTest
   void eachReturnComesLaterThanTheLastUntilTheMemberIsCured() {
     Scenario cluster = start(Seeds.FIRST, 3);
     long sick = cluster.others(cluster.leader()).getFirst();
@@ -121,6 +121,7 @@ class AvailabilityTest {
   }
 
   @Test
+  @FaultsTest
   void memberWhoseWritesAreLostIsUnavailableAlthoughItsReadsSucceed() {
     Scenario cluster = start(Seeds.FIRST, 3);
     long sick = cluster.others(cluster.leader()).getFirst();
@@ -162,7 +163,6 @@ class AvailabilityTest {
   @ParameterizedTest
   @MethodSource("seeds")
   @FaultsTest
-  @QuickTest
   void stallsOfAllDisksSendNobodyAwayWhicheverMemberHasTheClients(long seed) {
     Random random = new Random(new SeededRandom(seed).next());
     Scenario cluster = start(seed, random.nextBoolean() ? 3 : 5);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.CodecException;
+import dev.balsa.testing.FaultsTest;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -198,6 +199,7 @@ class JsonCodecTest {
 
   /** An unreadable value would fail every reader of its list or map. */
   @Test
+  @FaultsTest
   void everyEncodedValueCanBeDecoded() {
     List<Object> values = new ArrayList<>();
     for (int length : List.of(999, 1000, 1001, 1100, 5000)) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.Balsa;
 import dev.balsa.recipes.DistributedLock;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -54,6 +55,7 @@ class BalsaLockRegistryTest {
   }
 
   @Test
+  @FaultsTest
   void unreferencedLocksAreForgottenButStayHeld() {
     Lock referenced = first.obtain("referenced");
     first.obtain("held").lock();

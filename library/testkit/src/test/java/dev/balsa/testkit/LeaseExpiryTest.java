@@ -7,10 +7,12 @@ import dev.balsa.kv.Commands;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.testing.FaultsTest;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 @BalsaTest
+@FaultsTest
 class LeaseExpiryTest {
   @Test
   void newLeaderNeitherShortensNorRestartsLease(TestCluster cluster) {

@@ -16,6 +16,7 @@ import dev.balsa.kv.requests.KvError;
 import dev.balsa.server.TextClient;
 import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -96,6 +97,7 @@ final class HostileClientTest {
   }
 
   @Test
+  @FaultsTest
   void randomAndExtremeValuesCauseNoInternalError() {
     TextClient root = member.login("root");
     Random random = new Random(Seeds.FIRST);

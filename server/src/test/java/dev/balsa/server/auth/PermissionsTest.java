@@ -13,6 +13,7 @@ import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.server.TextClient;
 import dev.balsa.server.transport.GatewayPaths;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that no method or path grants a client more than its roles allow. */
+@FaultsTest
 final class PermissionsTest {
   private static final String DENIED = "etcdserver: permission denied";
   private static final String NO_USER = "etcdserver: user name is empty";

@@ -24,6 +24,7 @@ import dev.balsa.log.statefiles.StateDirectory;
 import dev.balsa.server.migration.bbolt.BboltRules;
 import dev.balsa.server.migration.bbolt.BboltWriter;
 import dev.balsa.server.migration.bbolt.Bucket;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.filesystem.MemoryVolume;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -121,6 +122,7 @@ class EtcdSnapshotTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "EMPTY")
+  @FaultsTest
   void tablesChangeNeitherImportNorExport(EtcdFile file) throws IOException {
     StoreView expected = file.read(directory);
     Disk disk = FileDisk.at(new MemoryVolume().root());

@@ -21,6 +21,7 @@ import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.rpc.SlowCall;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +60,7 @@ class ReplayModelTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @FaultsTest
   void everyKindOfReaderGetsTheWholeReplay(long seed) {
     random = new SplittableRandom(seed);
     int budgetMib = 16 << random.nextInt(2);

@@ -8,6 +8,7 @@ import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.server.EtcdCalls;
 import dev.balsa.server.TestServer;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 class WatchLoopTest {
   /** This thread applies the writes, so they arrive at any point of the event loop's steps. */
   @Test
+  @FaultsTest
   void everyBurstOfWritesIsDeliveredWithoutALaterWriteOrATimer() {
     SplittableRandom random = new SplittableRandom(Seeds.FIRST);
     PutRequest put = PutRequest.of(Bytes.utf8("k"), Bytes.EMPTY);

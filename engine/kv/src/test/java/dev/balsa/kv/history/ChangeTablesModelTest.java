@@ -9,6 +9,7 @@ import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.table.MemoryFiles;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.node.FileJob;
+import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ class ChangeTablesModelTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @FaultsTest
   void tablesChangeNoResult(long seed) throws IOException {
     Random random = new Random(seed);
     Member first = new Member(MemoryFiles.tinySettings(2 * seed));

@@ -8,6 +8,7 @@ import dev.balsa.kv.table.BlockCache;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.statefiles.NewFiles;
 import dev.balsa.node.FileJob;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -186,6 +187,7 @@ final class TableRebuildTest {
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @FaultsTest
   void joinedAndRebuiltTablesServeOtherRebuilds(boolean cleans) {
     for (long seed = Seeds.FIRST; seed < Seeds.FIRST + 40; seed++) {
       Random random = new Random(seed);

@@ -79,6 +79,7 @@ class KeyIndexTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
+  @FaultsTest
   void agreesWithASortedMapWhileSpillsOverlapWrites(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     settings = MemoryFiles.tinySettings(seed);

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 public class TreeTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
+  @FaultsTest
   void randomInsertsAndDeletesPreserveInvariants(long seed) {
     Random random = new Random(seed);
     Tree tree = Tree.EMPTY;

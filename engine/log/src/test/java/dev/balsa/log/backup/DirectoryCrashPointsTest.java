@@ -26,7 +26,6 @@ import dev.balsa.log.statefiles.FileDrafts;
 import dev.balsa.log.statefiles.ListedFile;
 import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
-import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.filesystem.CrashPoints;
 import dev.balsa.testing.filesystem.CrashPoints.Result;
 import dev.balsa.testing.filesystem.MemoryVolume;
@@ -47,7 +46,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Interrupts each command that creates, copies or replaces a directory. */
-@QuickTest
 @FaultsTest
 @CampaignPart("engine")
 class DirectoryCrashPointsTest {

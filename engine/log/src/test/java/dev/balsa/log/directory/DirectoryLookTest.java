@@ -10,6 +10,7 @@ import dev.balsa.core.Recovered;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.segments.Workload;
+import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -55,6 +56,7 @@ class DirectoryLookTest {
   /** The summary matches recovery after any sequence of truncations, compactions, and resets. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+  @FaultsTest
   void matchesRecoveryWithoutModifyingFiles(long seed) throws IOException {
     Workload workload = Workload.on(seed, true);
     for (int start = 0; start < 4; start++) {

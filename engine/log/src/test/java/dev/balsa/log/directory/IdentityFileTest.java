@@ -14,6 +14,7 @@ import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.segments.Workload;
+import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ class IdentityFileTest {
   private static final int TORN_BYTES = 12;
 
   @Test
+  @FaultsTest
   void bootCounterNeverRegressesAfterCrash() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     List<Operation> operations = new ArrayList<>();

@@ -18,6 +18,7 @@ import dev.balsa.log.snapshots.SnapshotReader;
 import dev.balsa.log.snapshots.SnapshotWriter;
 import dev.balsa.log.snapshots.Snapshots;
 import dev.balsa.testing.CampaignPart;
+import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -118,6 +119,7 @@ class FilesCrashPointsTest {
   }
 
   @Test
+  @FaultsTest
   void recoversFromACrashBeforeEveryOperation() throws IOException {
     try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS)) {
       disk.listen(operation -> {

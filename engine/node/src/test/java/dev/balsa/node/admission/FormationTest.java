@@ -113,6 +113,7 @@ class FormationTest {
   }
 
   @Test
+  @FaultsTest
   void leftoverMemberNeverGivesIdToMajorityOfSecondRestore() {
     for (int run = 0; run < RUNS; run++) {
       int size = 3 + 2 * (run % 2);

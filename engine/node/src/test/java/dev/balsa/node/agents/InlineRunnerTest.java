@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.NanoClock;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.FaultsTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -100,6 +101,7 @@ class InlineRunnerTest {
   }
 
   @Test
+  @FaultsTest
   void threadLowOnStackDoesNotRunCore() throws Exception {
     CompletableFuture<Throwable> thrown = new CompletableFuture<>();
     Thread.ofPlatform()

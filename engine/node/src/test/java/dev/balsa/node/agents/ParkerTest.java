@@ -3,6 +3,7 @@ package dev.balsa.node.agents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.testing.Await;
+import dev.balsa.testing.FaultsTest;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -14,6 +15,7 @@ class ParkerTest {
    * so. The exact point depends on JIT compilation, so the test repeats while the compiler runs.
    */
   @Test
+  @FaultsTest
   void stackOverflowDuringWakeDoesNotDisableLaterWakes() throws InterruptedException {
     for (int round = 0; round < 100; round++) {
       for (int i = 0; i < 100; i++) {

@@ -71,7 +71,6 @@ class ChangeForwarderTest {
   @ParameterizedTest
   @MethodSource("seeds")
   @FaultsTest
-  @QuickTest
   void changeSucceedsWheneverTheLeaderIsLost(long seed) {
     try (SteppedCluster cluster = new SteppedCluster(directory, 3, seed)) {
       Random random = cluster.random;

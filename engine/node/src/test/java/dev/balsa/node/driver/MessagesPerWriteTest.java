@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.node.driver.SteppedCluster.Member;
+import dev.balsa.testing.FaultsTest;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the number of messages per sequential write in a three-member cluster. */
+@FaultsTest
 class MessagesPerWriteTest {
   private static final int WRITES = 100;
 

@@ -18,6 +18,7 @@ import dev.balsa.node.sessions.SessionCommand.KeepAlive;
 import dev.balsa.node.sessions.SessionCommand.Numbered;
 import dev.balsa.node.sessions.SessionCommand.Open;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Rounds;
 import dev.balsa.testing.Seeds;
 import java.util.ArrayDeque;
@@ -212,6 +213,7 @@ class ClientSessionTest {
   /** A proxy delivers the calls in any order. No time passes, so the resends need no tick. */
   @ParameterizedTest
   @MethodSource("seeds")
+  @FaultsTest
   void reorderingCostsFewEntriesPerCommand(long seed) {
     var random = new SplittableRandom(seed);
     ClientSession wide = wideSession();

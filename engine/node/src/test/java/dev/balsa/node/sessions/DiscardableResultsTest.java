@@ -16,6 +16,7 @@ import dev.balsa.node.sessions.SessionResult.Done;
 import dev.balsa.node.sessions.SessionResult.Opened;
 import dev.balsa.node.sessions.SessionResult.Reason;
 import dev.balsa.node.sessions.SessionResult.Rejected;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -173,6 +174,7 @@ class DiscardableResultsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @FaultsTest
   void restoredMemberReturnsSameResults(long seed) throws IOException {
     Clients clients = new Clients(seed);
     Replica member = new Replica(true);

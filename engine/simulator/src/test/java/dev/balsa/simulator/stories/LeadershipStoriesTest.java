@@ -6,10 +6,12 @@ import dev.balsa.node.Consistency;
 import dev.balsa.node.RequestException;
 import dev.balsa.simulator.LeadershipSteps;
 import dev.balsa.simulator.Scenario;
+import dev.balsa.testing.FaultsTest;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Scenarios for leadership transfers and for reads that depend on the leader. */
+@FaultsTest
 class LeadershipStoriesTest {
   /** Known bug: leader stickiness or the pre-vote prevented the transfer. */
   @Test

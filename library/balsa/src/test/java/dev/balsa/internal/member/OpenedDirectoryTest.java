@@ -10,6 +10,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.log.directory.FencedDirectory;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when a member rejoins, and that it logs why, without advising a rejoin. */
+@FaultsTest
 class OpenedDirectoryTest {
   @TempDir Path directory;
 

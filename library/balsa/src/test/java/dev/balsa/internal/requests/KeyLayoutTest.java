@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -56,6 +57,7 @@ class KeyLayoutTest {
 
   /** The kinds are found by reflection, so that a new one is checked too. */
   @Test
+  @FaultsTest
   void noKeyOfDrawnNamesAndNamespacesHasTwoOwnersOrAnEmptySegment() throws Exception {
     List<Method> kinds =
         Stream.of(KeyLayout.class.getMethods())

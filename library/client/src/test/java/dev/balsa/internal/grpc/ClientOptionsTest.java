@@ -12,6 +12,7 @@ import dev.balsa.Credentials;
 import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.OptionModel;
 import dev.balsa.testing.Ports;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ class ClientOptionsTest {
   private final String endpoint = "127.0.0.1:" + Ports.reserve();
 
   @Test
+  @FaultsTest
   void optionsAreIndependent(@TempDir Path root) throws Exception {
     Path ca = root.resolve("ca.crt");
     Instant now = Instant.now();

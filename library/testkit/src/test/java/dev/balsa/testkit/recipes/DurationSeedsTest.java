@@ -10,7 +10,6 @@ import dev.balsa.exception.RejectedException;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
-import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.SeededClusters;
@@ -40,7 +39,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * when each call ends, and that it outlasts an outage that is shorter than its timeout.
  */
 @FaultsTest
-@QuickTest
 @CampaignPart("recipes")
 class DurationSeedsTest {
   /** The time for the requests of a call. */

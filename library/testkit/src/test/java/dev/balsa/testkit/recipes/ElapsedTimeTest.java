@@ -10,6 +10,7 @@ import dev.balsa.Balsa;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedQueue;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests writes whose delay or time to live elapses before they are applied. */
+@FaultsTest
 class ElapsedTimeTest {
   enum Instance {
     MEMBER,

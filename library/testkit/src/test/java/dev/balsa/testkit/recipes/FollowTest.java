@@ -11,6 +11,7 @@ import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.remote.RemoteBalsa;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.Subscription;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -139,6 +140,7 @@ class FollowTest {
   }
 
   @Test
+  @FaultsTest
   void endsWhenMapIsTooLarge() {
     DistributedMap<String, byte[]> large = cluster.member(1).map("l", Codec.utf8(), Codec.bytes());
     Subscription early = large.follow(state -> {});

@@ -14,6 +14,7 @@ import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.MapChange;
 import dev.balsa.recipes.MapPage;
 import dev.balsa.recipes.Subscription;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -113,6 +114,7 @@ class MapTest {
   /** etcd checks every key of a lease on each put, so its leases must stay small. */
   @ParameterizedTest
   @CsvSource({"false, 1", "true, 2"})
+  @FaultsTest
   void leaseHasFewerKeysOnEtcd(boolean isEtcd, int leases, TestCluster cluster) {
     var map = (isEtcd ? cluster.etcdClient() : cluster.client()).map("m", Integer.class);
     map.put("first", 0, ofMinutes(600));

@@ -12,6 +12,7 @@ import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Closing a member or an election never releases anything that is still in use. */
 @BalsaTest
+@FaultsTest
 class ShutdownTest {
   /** Less than the remainder of a 10 s lease that is renewed after a third of its TTL. */
   private static final Duration WITHIN_LEASE = ofSeconds(5);

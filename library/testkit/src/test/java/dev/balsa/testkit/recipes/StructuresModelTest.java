@@ -28,7 +28,6 @@ import dev.balsa.recipes.Transaction;
 import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
-import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.RareStates;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testkit.Rival;
@@ -77,7 +76,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * after it.
  */
 @FaultsTest
-@QuickTest
 @CampaignPart("recipes")
 class StructuresModelTest {
   /** All structures have this name, so that overlapping keys would show. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Balsa;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.TestCluster;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that {@code terminated()} keeps nothing per call, and isolates its callers. */
+@FaultsTest
 class TerminatedTest {
   private final TestCluster cluster = new TestCluster(1, 1);
 
