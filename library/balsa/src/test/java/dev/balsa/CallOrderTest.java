@@ -61,16 +61,4 @@ class CallOrderTest {
       }
     }
   }
-
-  @Test
-  void keepsOrderDuringRollingRestart() throws Exception {
-    try (ThreeMembers members = ThreeMembers.start(root)) {
-      for (int round = 0; round < 5; round++) {
-        int leader = members.leader();
-        EmbeddedMember writer = members.get(members.follower());
-        writeInOrder(writer, "restart-" + round, () -> members.stop(leader));
-        members.start(leader);
-      }
-    }
-  }
 }

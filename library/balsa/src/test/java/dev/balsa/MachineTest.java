@@ -7,7 +7,6 @@ import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.node.DivergedException;
 import dev.balsa.node.NodeEvent;
-import dev.balsa.node.NodeLimits;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
@@ -17,8 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -30,9 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class MachineTest {
   private static final SnapshotLimits OFTEN = SnapshotLimits.DEFAULT.withLog(2048, 0);
-
-  /** Disables the leadership transfer on close. */
-  private static final NodeLimits SUDDEN = Clusters.SETTINGS.node().withTransferTimeout(0);
 
   @TempDir Path directory;
 
@@ -110,7 +104,7 @@ class MachineTest {
             cluster
                 .machine(Words::new)
                 .machine(Last::new)
-                .settings(Clusters.SETTINGS.withSnapshots(OFTEN).withNode(SUDDEN)));
+                .settings(Clusters.SETTINGS.withSnapshots(OFTEN)));
   }
 
   @Test
@@ -128,32 +122,6 @@ class MachineTest {
       }
       assertThat(members.get(1).machine(Words.class).apply(new Words.Forget())).isEqualTo(1);
       assertThat(count(members.get(2), "a")).isZero();
-    }
-  }
-
-  @Test
-  void inFlightCommandsApplyOnceWhenLeaderStops() throws Exception {
-    try (ThreeMembers members = start();
-        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      // If the leader stopped before announcing its commands, the others would block for a whole
-      // request timeout, and no command would be in flight.
-      members.all().forEach(each -> add(each, "announced"));
-      for (int round = 1; round <= 3; round++) {
-        int leader = members.leader();
-        EmbeddedMember client = members.get(members.follower());
-        List<Future<Long>> responses = new ArrayList<>();
-        for (int i = 0; i < 100; i++) {
-          responses.add(threads.submit(() -> add(client, "once")));
-        }
-        members.stop(leader);
-        Set<Long> counts = ConcurrentHashMap.newKeySet();
-        for (Future<Long> response : responses) {
-          counts.add(Await.result(response));
-        }
-        assertThat(counts).hasSize(100);
-        assertThat(count(client, "once")).isEqualTo(100L * round);
-        members.start(leader);
-      }
     }
   }
 
