@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when a member cannot start or a client cannot connect. Also reports that a running member
- * or a client has stopped for a reason that would prevent it from starting. The message says
- * what to do next.
+ * or a client has stopped for a reason that would prevent it from starting. The message says what
+ * to do next.
  */
 public final class BalsaStartException extends BalsaException {
   private static final long serialVersionUID = 1;

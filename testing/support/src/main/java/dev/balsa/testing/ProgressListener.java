@@ -117,7 +117,8 @@ public final class ProgressListener implements TestExecutionListener {
   /** Adds a line with the counts to the file from which {@code ./mvnw} prints their total. */
   public synchronized void appendCounts(Path file) {
     try {
-      Files.writeString(file, passed + " " + failed + " " + skipped + "\n", StandardOpenOption.APPEND);
+      Files.writeString(
+          file, passed + " " + failed + " " + skipped + "\n", StandardOpenOption.APPEND);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -53,7 +53,8 @@ class StartupSignalTest {
     try {
       Await.until(
           "the application waits",
-          () -> Files.readString(log).contains("waiting for the cluster") || !application.isAlive());
+          () ->
+              Files.readString(log).contains("waiting for the cluster") || !application.isAlive());
       assertThat(application.isAlive()).as(Files.readString(log)).isTrue();
       application.terminate();
       Await.until("the application has exited", () -> !application.isAlive());
