@@ -381,8 +381,8 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <groups>${tier.quick} | ${tier.lint} | ${tier.system} | ${tier.browser} | ${tier.faults}</groups>
-            <!-- A fixed heap and processor count keep results independent of the machine's size. -->
-            <argLine>-Xms256m -Xmx512m -XX:ActiveProcessorCount=2 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=256m -ea -Dbalsa.module=${project.artifactId} -Dbalsa.effort=${balsa.effort} --sun-misc-unsafe-memory-access=deny --enable-native-access=ALL-UNNAMED ${surefire.jvm.args} @{coverage.agent}</argLine>
+            <!-- A fixed heap and processor count keep results independent of the machine's size. Only Linux has huge pages. -->
+            <argLine>-Xms256m -Xmx512m -XX:ActiveProcessorCount=2 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -ea -Dbalsa.module=${project.artifactId} -Dbalsa.effort=${balsa.effort} --sun-misc-unsafe-memory-access=deny --enable-native-access=ALL-UNNAMED ${surefire.jvm.args} @{coverage.agent}</argLine>
           </configuration>
         </plugin>
         <plugin>
