@@ -8,6 +8,7 @@ import dev.balsa.cli.Run;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.server.ExitCode;
 import dev.balsa.server.Server;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.Sources;
 import dev.balsa.testing.SystemTest;
@@ -99,6 +100,7 @@ class ServerExitCodesTest {
         "--listen-client-urls=http://192.0.2.1:7000",
         "--listen-metrics-urls=http://192.0.2.1:7000"
       })
+  @FaultsTest
   void addressThatIsNotUpYetExitsWith2AndSystemdTriesAgain(String flag) throws IOException {
     List<String> options = Fixture.options(directory.resolve("data"), Ports.reserve(2));
     Run run = etcd(options, flag);

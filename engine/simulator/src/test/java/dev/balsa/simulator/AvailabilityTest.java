@@ -237,7 +237,6 @@ class AvailabilityTest {
   @ParameterizedTest
   @MethodSource("seeds")
   @FaultsTest
-  @QuickTest
   void stallsOfAllDisksCauseNoElectionIfTheLeadersEndsLast(long seed) {
     Random random = new Random(new SeededRandom(seed).next());
     Scenario cluster = start(seed, random.nextBoolean() ? 3 : 5);
@@ -255,6 +254,7 @@ class AvailabilityTest {
   }
 
   @Test
+  @FaultsTest
   void fullDiskIsFinalOnlyIfAMajorityIsFull() {
     Scenario cluster = start(Seeds.FIRST, 3).withoutOwnFaults();
     long first = cluster.leader();

@@ -14,6 +14,7 @@ import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Clock;
@@ -126,6 +127,7 @@ class BalsaLockProviderTest {
 
   @ParameterizedTest
   @ValueSource(longs = {100, 1000})
+  @FaultsTest
   void anUnlockedLockExpiresAfterLockAtLeastFor(long millis) {
     Duration end = cluster.elapsed().plusMillis(millis);
     lock(first, MINUTE, ofMillis(millis)).orElseThrow().unlock();
@@ -289,6 +291,7 @@ class BalsaLockProviderTest {
   }
 
   @Test
+  @FaultsTest
   void aLockWithAnUnknownOutcomeIsRemoved() {
     int unknownOutcomes = 0;
     for (int micros = 0; micros < 3000; micros += 300) {

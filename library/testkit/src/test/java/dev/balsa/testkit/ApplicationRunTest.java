@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.fail;
 import dev.balsa.Balsa;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.SystemTest;
 import java.time.Duration;
 import java.time.Instant;
@@ -218,6 +219,7 @@ class ApplicationRunTest {
   }
 
   @Test
+  @FaultsTest
   void propertiesOfStoredDataAreChecked() {
     Application counting =
         balsa -> {

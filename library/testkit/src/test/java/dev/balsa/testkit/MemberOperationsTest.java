@@ -9,11 +9,13 @@ import dev.balsa.MemberStatus.Role;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RejectedException.Reason;
 import dev.balsa.exception.RequestFailedException;
+import dev.balsa.testing.FaultsTest;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Checks the status of members, and the requests that followers forward to the leader. */
+@FaultsTest
 class MemberOperationsTest {
   private final TestCluster cluster = new TestCluster(3, 1);
   private final int leader = cluster.leader();

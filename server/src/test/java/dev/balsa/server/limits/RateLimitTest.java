@@ -7,6 +7,7 @@ import dev.balsa.server.RawHttp;
 import dev.balsa.server.TestServer;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.RateLimits;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.SystemTest;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +44,7 @@ class RateLimitTest {
   }
 
   @Test
+  @FaultsTest
   void rateLimitedClientSucceedsAfterRetryAfter() {
     try (TestServer served = serve(TWO);
         RawHttp http = served.connect()) {

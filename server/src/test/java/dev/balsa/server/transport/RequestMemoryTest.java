@@ -26,6 +26,7 @@ import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.kv.ManualTables;
 import dev.balsa.server.transport.RawHttp2.Frame;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -154,6 +155,7 @@ class RequestMemoryTest {
   }
 
   @Test
+  @FaultsTest
   void stalledMessageIsReclaimedForAWaitingOne() throws IOException {
     byte[] put = RawHttp2.prefixed(GrpcTestServer.putRequest("a", 700_000));
     try (RawHttp2 stalled = connect();

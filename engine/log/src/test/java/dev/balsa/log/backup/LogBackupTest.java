@@ -23,6 +23,7 @@ import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotHeader;
 import dev.balsa.log.snapshots.SnapshotReader;
 import dev.balsa.log.statefiles.FileList;
+import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -239,6 +240,7 @@ class LogBackupTest {
   }
 
   @Test
+  @FaultsTest
   void liveBackupContainsAllDurableEntries() throws Exception {
     Map<LogBackup, Long> durableBefore = new LinkedHashMap<>();
     // The first backup may run before any later entry is written, and an empty log is rejected.

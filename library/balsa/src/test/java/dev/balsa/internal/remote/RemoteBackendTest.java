@@ -28,6 +28,7 @@ import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.testing.FaultsTest;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -109,6 +110,7 @@ class RemoteBackendTest {
   }
 
   @Test
+  @FaultsTest
   void pendingRequestsAreBoundedExceptForRenewals() {
     var read = new TxnRequest(List.of(), List.of(RangeRequest.of(KEY)), List.of());
     for (int i = 0; i < RemoteBackend.PENDING_REQUESTS_MAX; i++) {

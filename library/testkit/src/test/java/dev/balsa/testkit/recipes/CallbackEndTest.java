@@ -17,6 +17,7 @@ import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.MapChange;
 import dev.balsa.recipes.Subscription;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the contract of callbacks at exact interleavings, in simulated time. */
+@FaultsTest
 class CallbackEndTest {
   private final TestCluster cluster = new TestCluster(1, 1);
   private final BalsaMember member = cluster.member(cluster.leader());

@@ -56,6 +56,7 @@ class FairnessTest {
 
   @ParameterizedTest
   @CsvSource({"1, false", "2, false", "3, true"})
+  @FaultsTest
   void slowClientDoesNotStarveWhileLeaderUpdatesContinuously(long seed, boolean inTransaction) {
     try (TestCluster cluster = new TestCluster(3, seed)) {
       Balsa leader = cluster.member(cluster.leader());

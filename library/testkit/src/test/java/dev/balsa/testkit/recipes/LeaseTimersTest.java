@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.Balsa;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testkit.SeededClusters;
 import dev.balsa.testkit.TestCluster;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that the timer of a lease continues under a new leader, but starts again on etcd. */
+@FaultsTest
 class LeaseTimersTest {
   private static final Duration TIME = ofSeconds(20);
 

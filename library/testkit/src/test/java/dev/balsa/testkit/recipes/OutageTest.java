@@ -68,6 +68,7 @@ class OutageTest {
 
   @ParameterizedTest
   @EnumSource
+  @FaultsTest
   void whatWasStartedDuringAnOutageWorksAfterIt(Instance kind) {
     Balsa balsa = openDuringOutage(kind);
     var map = balsa.map("m", Long.class);
@@ -101,6 +102,7 @@ class OutageTest {
 
   @ParameterizedTest
   @EnumSource
+  @FaultsTest
   void registeringInTheBackgroundNeitherWaitsNorWarns(Instance kind) {
     List<String> logged = new ArrayList<>();
     Logger logger = Logger.getLogger(Registration.class.getPackageName());
@@ -127,6 +129,7 @@ class OutageTest {
 
   @ParameterizedTest
   @EnumSource
+  @FaultsTest
   void anIdleInstanceReportsEachOutage(Instance kind) {
     Balsa balsa = openDuringOutage(kind);
     List<Boolean> states = new ArrayList<>();

@@ -11,7 +11,6 @@ import dev.balsa.recipes.Registration;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
-import dev.balsa.testing.QuickTest;
 import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.RecipeRun.Program;
 import dev.balsa.testkit.SeededClusters;
@@ -59,7 +58,6 @@ class StateSeedsTest {
 
   @ParameterizedTest
   @MethodSource(RecipeRun.SEEDS)
-  @QuickTest
   void keyHasOneOwnerAndEveryOwnerHasItsTurn(long seed) {
     try (RecipeRun run = new RecipeRun(seed)) {
       Map<String, List<Owner>> owners = new HashMap<>();
