@@ -73,8 +73,6 @@
       optimizations: with the defaults, compiling takes a third of such a JVM's CPU time.
     -->
     <jvm.optimizing>-XX:TieredStopAtLevel=4 -XX:MaxInlineLevel=4 -XX:MaxRecursiveInlineLevel=0 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:LoopOptsCount=5 -XX:LoopUnrollLimit=0</jvm.optimizing>
-    <!-- The forkCount of the modules for which nearly all others wait. With a single test JVM, a core would be idle. -->
-    <forkCount.bottleneck>2</forkCount.bottleneck>
 
     <!-- JUnit tag expressions. A tier's profile turns its own expression on and the quick one off. -->
     <tier.quick>none() | quick</tier.quick>
@@ -598,7 +596,6 @@
         <tier.system>system</tier.system>
         <!-- These tests often wait for timers, but each further JVM must warm up. -->
         <forkCount>3</forkCount>
-        <forkCount.bottleneck>3</forkCount.bottleneck>
         <surefire.runOrder>alphabetical</surefire.runOrder>
         <balsa.effort>ci</balsa.effort>
       </properties>
@@ -632,8 +629,6 @@
       <properties>
         <tier.quick>off</tier.quick>
         <tier.faults>faults</tier.faults>
-        <!-- The long simulations already use two threads, and need a large heap. -->
-        <forkCount.bottleneck>1</forkCount.bottleneck>
         <balsa.effort>ci</balsa.effort>
       </properties>
     </profile>
@@ -686,7 +681,6 @@
       <properties>
         <tier.quick>none() | any()</tier.quick>
         <excludedGroups>off</excludedGroups>
-        <forkCount.bottleneck>1</forkCount.bottleneck>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>

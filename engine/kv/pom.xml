@@ -13,10 +13,6 @@
   <name>Balsa kv</name>
   <description>The replicated key-value state machine with etcd's semantics.</description>
 
-  <properties>
-    <forkCount>${forkCount.bottleneck}</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.balsa</groupId>

@@ -13,10 +13,6 @@
   <name>Balsa log</name>
   <description>The durable log: segments, checksums, snapshot files and recovery.</description>
 
-  <properties>
-    <forkCount>${forkCount.bottleneck}</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.balsa</groupId>

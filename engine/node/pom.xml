@@ -13,10 +13,6 @@
   <name>Balsa node</name>
   <description>The Raft node: the driver, client requests, sessions and the state machine interface.</description>
 
-  <properties>
-    <forkCount>${forkCount.bottleneck}</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.balsa</groupId>

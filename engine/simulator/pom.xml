@@ -15,7 +15,6 @@
 
   <properties>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
-    <forkCount>${forkCount.bottleneck}</forkCount>
   </properties>
 
   <dependencies>
