@@ -8,18 +8,13 @@ import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.PartitionGroup;
-import dev.balsa.recipes.PartitionListener;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 
 /**
  * One worker of a job scheduler. Jobs are divided into shards, each of which is a queue. The
  * workers divide the shards among themselves as the partitions of a group.
  */
-final class Scheduler implements PartitionListener {
+final class Scheduler {
   static final int ATTEMPTS_MAX = 5;
 
   private static final System.Logger LOG = System.getLogger("scheduler");
@@ -35,14 +30,11 @@ final class Scheduler implements PartitionListener {
   private final Balsa balsa;
   private final String name;
   private final Handler handler;
-  private final Map<Integer, Future<?>> consumers = new HashMap<>();
-  private final CompletableFuture<Void> terminated;
 
   private Scheduler(Balsa balsa, String name, Handler handler) {
     this.balsa = balsa;
     this.name = name;
     this.handler = handler;
-    this.terminated = balsa.terminated().copy();
   }
 
   static void submit(Balsa balsa, String job) {
@@ -68,28 +60,17 @@ final class Scheduler implements PartitionListener {
    */
   static CompletableFuture<Void> start(Balsa balsa, String name, Handler handler) {
     Scheduler worker = new Scheduler(balsa, name, handler);
-    worker.dependOn(shards(balsa).join(name, worker).terminated());
-    return worker.terminated;
+    var membership = shards(balsa).join(name, worker::consume);
+    return membership.terminated().thenCompose(_ -> balsa.terminated());
   }
 
-  @Override
-  public void onAssigned(int shard, Hold hold) {
-    CompletableFuture<Void> consumer = balsa.runAsync(() -> consume(shard));
-    consumers.put(shard, consumer);
-    dependOn(consumer);
-    LOG.log(INFO, "{0} has the shards {1}", name, consumers.keySet());
-  }
-
-  @Override
-  public void onRevoked(int shard, Hold hold) {
-    consumers.remove(shard).cancel(true); // interrupts it
-  }
-
-  private void consume(int shard) throws InterruptedException {
+  /** Runs for each shard of this worker, until the shard must move and Balsa interrupts it. */
+  private void consume(int shard, Hold hold) throws InterruptedException {
+    LOG.log(INFO, "{0} has the shard {1}", name, shard);
     while (true) {
       Delivery<String> job = jobs(balsa, shard).receive();
       try (job) { // closing a job that is not done retries it after 1, 2, 4, ... seconds
-        process(job);
+        process(job, hold);
       } catch (InterruptedException shardMoved) {
         throw shardMoved;
       } catch (Exception failure) {
@@ -98,25 +79,15 @@ final class Scheduler implements PartitionListener {
     }
   }
 
-  private void process(Delivery<String> job) throws Exception {
+  private void process(Delivery<String> job, Hold hold) throws Exception {
     boolean mayRun = job.attempt() <= ATTEMPTS_MAX;
     if (mayRun) {
       handler.handle(job.value(), job.attempt());
     }
     balsa.runInTransaction(tx -> {
+      tx.require(hold); // fails if this worker has lost the shard
       tx.done(job); // fails if another worker has taken the job over
       results(balsa).within(tx).put(new Result(job.value(), name, mayRun));
-    });
-  }
-
-  /** Ends this worker when one of its parts ends, unless the worker itself has canceled it. */
-  private void dependOn(CompletableFuture<Void> part) {
-    part.whenComplete((nothing, failure) -> {
-      if (failure == null) {
-        terminated.complete(null);
-      } else if (!(failure instanceof CancellationException)) {
-        terminated.completeExceptionally(failure);
-      }
     });
   }
 }

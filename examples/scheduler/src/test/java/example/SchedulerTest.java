@@ -2,7 +2,6 @@ package example;
 
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
-import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -49,9 +48,8 @@ class SchedulerTest {
 
   static Set<String> owners(Balsa balsa) {
     PartitionGroup shards = Scheduler.shards(balsa);
-    return IntStream.range(0, shards.size())
-        .mapToObj(shard -> shards.owner(shard).orElse("no owner"))
-        .collect(toSet());
+    Map<Integer, String> owners = shards.owners();
+    return owners.size() == shards.size() ? Set.copyOf(owners.values()) : Set.of();
   }
 
   private List<Scheduler.Result> results() {
@@ -95,6 +93,31 @@ class SchedulerTest {
     assertEquals(workers.keySet(), owners(observer));
     assertEquals(1, results().size());
     terminations.values().forEach(termination -> assertFalse(termination.isDone()));
+  }
+
+  @Test
+  void nextWorkerOfAShardStartsAfterThePreviousOneHasStopped() {
+    workers.values().forEach(Balsa::close);
+    List<String> events = new ArrayList<>();
+    Balsa slow = cluster.client();
+    Scheduler.start(
+        slow,
+        "slow",
+        (job, attempt) -> {
+          try {
+            slow.sleep(ofMinutes(1));
+          } finally {
+            slow.sleep(ofSeconds(3));
+            events.add("stopped");
+          }
+        });
+    Scheduler.submit(observer, "job");
+    Scheduler.submit(observer, "job");
+    cluster.advance(ofSeconds(1));
+    Scheduler.start(cluster.client(), "next", (job, attempt) -> events.add("started"));
+    slow.close();
+    cluster.advance(ofSeconds(10));
+    assertEquals(List.of("stopped", "started", "started"), events);
   }
 
   @Test

@@ -18,9 +18,11 @@ import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.PartitionGroup;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.recipes.Transaction;
+import dev.balsa.telemetry.Metric;
 import dev.balsa.telemetry.RequestObserver;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -499,6 +501,13 @@ public interface Balsa extends AutoCloseable {
    *     reported to its {@link RequestObserver.Observation}, so that its span or timer ends
    */
   Subscription observe(RequestObserver observer);
+
+  /**
+   * {@return the counters and gauges of this instance} Every instance has the gauges {@code
+   * balsa.partitions.owned} and {@code balsa.partitions.failing}, which add up all groups that it
+   * has joined. A member also has those of its Raft node and its store.
+   */
+  List<Metric> metrics();
 
   /**
    * Returns a future that completes when this instance has stopped. It completes normally after

@@ -47,6 +47,7 @@ public interface BalsaMember extends Balsa {
   MemberStatus status();
 
   /** {@return the counters and gauges of this member} */
+  @Override
   List<Metric> metrics();
 
   /** {@return the ID and address of this member} */

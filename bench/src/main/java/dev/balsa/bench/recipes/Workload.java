@@ -10,7 +10,7 @@ import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.PartitionGroup;
-import dev.balsa.recipes.PartitionListener;
+import dev.balsa.recipes.PartitionTask;
 import dev.balsa.recipes.Subscription;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -317,23 +317,14 @@ record Workload(String name, Shape shape, Counts goal, double scale, Setup setup
     Setup setup =
         client -> {
           Semaphore assigned = new Semaphore(0);
-          PartitionListener listener =
-              new PartitionListener() {
-                @Override
-                public void onAssigned(int partition, Hold hold) {
-                  assigned.release();
-                }
-
-                @Override
-                public void onRevoked(int partition, Hold hold) {}
-              };
+          PartitionTask task = (_, _) -> assigned.release();
           PartitionGroup group = client.balsa.partitions(client.name + "." + size, size);
-          Deque<Subscription> instances = new ArrayDeque<>(List.of(group.join(listener)));
+          Deque<Subscription> instances = new ArrayDeque<>(List.of(group.join(task)));
           client.open.add(() -> instances.forEach(Subscription::close));
           assigned.acquire(size);
           return i -> {
             if (i % 2 == 0) {
-              instances.addLast(group.join(listener));
+              instances.addLast(group.join(task));
             } else {
               instances.removeLast().close();
             }

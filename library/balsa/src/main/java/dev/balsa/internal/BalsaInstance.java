@@ -55,6 +55,7 @@ import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.PartitionGroup;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.recipes.Transaction;
+import dev.balsa.telemetry.Metric;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -256,6 +257,11 @@ public abstract class BalsaInstance implements Balsa {
       String name, TypeToken<C> commandType, TypeToken<R> resultType) {
     return MachineRecipe.of(
         requests, name, commandType.type(), resultType.type(), this::machineFailure);
+  }
+
+  @Override
+  public List<Metric> metrics() {
+    return PartitionsRecipe.metrics(recipes);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.balsa.recipes;
 
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -9,17 +10,16 @@ import java.util.Optional;
  *
  * {@snippet :
  * PartitionGroup accounts = balsa.partitions("accounts", 64);
- * Map<Integer, Hold> owned = new ConcurrentHashMap<>();
- * Subscription membership = accounts.join(new PartitionListener() {
- *   public void onAssigned(int partition, Hold hold) {
- *     owned.put(partition, hold);
- *   }
- *
- *   public void onRevoked(int partition, Hold hold) {
- *     owned.remove(partition);
+ * PartitionMembership membership = accounts.join((partition, hold) -> {
+ *   while (true) {
+ *     balsa.sleep(Duration.ofSeconds(1)); // is interrupted when the partition must move
+ *     balsa.runInTransaction(tx -> {
+ *       tx.require(hold);
+ *       balsa.counter("rounds-" + partition).within(tx).add(1);
+ *     });
  *   }
  * });
- * boolean isOwn = owned.containsKey(accounts.partitionOf("ann"));
+ * boolean isOwn = membership.owned().containsKey(accounts.partitionOf("ann"));
  * }
  *
  * <p>Each partition comes with a {@link Hold}, which fences its owner's writes. No partition has
@@ -28,7 +28,7 @@ import java.util.Optional;
  * owner loses its holds, and afterward regains the same partitions with new ones.
  *
  * <p>Groups are thread-safe. A group without instances stores nothing, so it need not be deleted.
- * An instance needs one watch for a group, and no thread while nothing moves.
+ * An instance needs one watch for a group, and a virtual thread for each running task.
  *
  * <p>Applications must not implement this interface; a release may add methods.
  */
@@ -65,34 +65,47 @@ public interface PartitionGroup {
   Optional<String> owner(int partition);
 
   /**
-   * Like {@link #join(String, PartitionListener)}, with the address of this member or client as the
-   * value.
+   * Reads the owners of all partitions at one moment, in one request. See {@link #owner}.
    *
-   * @param listener is told which partitions to start and to stop working on
-   * @return the subscription, which leaves the group
+   * @return an unmodifiable map from each partition that has an owner, in order, to the value with
+   *     which that owner has joined
+   * @throws IllegalStateException if the group's instances have another number of partitions
+   * @throws dev.balsa.exception.RequestFailedException if the request fails
    */
-  Subscription join(PartitionListener listener);
+  Map<Integer, String> owners();
 
   /**
-   * Joins the group, without waiting for partitions. Each call adds a separate instance to the
-   * group. If the cluster does not respond within the request timeout, or the thread is
-   * interrupted, this method returns, and the instance joins later. An instance that loses its
-   * lease joins again automatically.
+   * Like {@link #join(String, PartitionTask)}, with the address of this member or client as the
+   * value.
    *
-   * <p>Closing the subscription calls {@link PartitionListener#onRevoked} for every partition, and
-   * waits up to two seconds for those calls. Each partition moves as soon as its call has returned,
-   * even if that is later. Closing the member or client makes the same calls, but the holds then
-   * last only for the lease's time to live. If all calls together may take longer, close the
-   * subscription and wait until it has terminated first.
+   * @param task the work on one partition
+   * @return the membership, whose {@code close} leaves the group
+   */
+  PartitionMembership join(PartitionTask task);
+
+  /**
+   * Joins the group, and runs a task for each partition that the new instance gets. Each call adds
+   * a separate instance to the group. This method does not wait for partitions. If the cluster does
+   * not respond within the request timeout, or the thread is interrupted, it returns, and the
+   * instance joins later. An instance that loses its lease joins again automatically.
+   *
+   * <p>If a task throws, the exception is logged, and the task runs again after a pause that
+   * doubles from a second to a minute. If all tasks of the instance keep throwing, it leaves the
+   * group, and joins again after a pause that doubles from four seconds to a minute. Each kind of
+   * pause starts anew if a minute has passed since the last one.
+   *
+   * <p>Closing the member or client interrupts the tasks as {@link PartitionMembership#close} does,
+   * but the holds then last only for the lease's time to live. If a task may need longer, close the
+   * membership and wait until it has terminated first.
    *
    * @param value what {@link #owner} returns for this instance's partitions; 1 to 1,000 characters
-   * @param listener is told which partitions to start and to stop working on
-   * @return the subscription, which leaves the group; it terminates after the last {@code
-   *     onRevoked}, and fails with one of the exceptions below if that occurs later
+   * @param task the work on one partition
+   * @return the membership, whose {@code close} leaves the group; its {@code terminated} fails with
+   *     one of the exceptions below if that occurs later
    * @throws IllegalArgumentException if the value is empty or too long
    * @throws IllegalStateException if the group's instances have another number of partitions
    * @throws dev.balsa.exception.RejectedException if the cluster rejects the instance, for example
    *     for a missing permission
    */
-  Subscription join(String value, PartitionListener listener);
+  PartitionMembership join(String value, PartitionTask task);
 }

@@ -21,16 +21,15 @@ import org.jspecify.annotations.Nullable;
  * hold, a registration, an election or an instance, none of its callbacks starts, even if the event
  * came first. {@code unlock}, {@code done}, {@code redeliverAfter} and {@link Transaction#done}
  * count as closing the hold, also if they throw. Closing waits up to a second for running
- * callbacks, and up to two seconds for an {@code onLeader}. It does not wait for the callback that
- * called it. Closing an instance first runs the {@code onLost} actions of the holds that remain.
+ * callbacks, and up to two seconds for an {@code onLeader} or a partition's task. It does not wait
+ * for the callback that called it. Closing an instance first runs the {@code onLost} actions of the
+ * holds that remain.
  *
- * <p>Three calls can still come after the close, because each completes an earlier call:
+ * <p>Two calls can still come after the close, because each completes an earlier call:
  *
  * <ul>
  *   <li>If a callback of a term outlasts the close or calls it, {@code onFollower} or {@code
  *       onRaftFollower} is still called afterward.
- *   <li>If a callback of a partition outlasts the close or calls it, {@code onRevoked} is still
- *       called afterward.
  *   <li>An observer that has seen a request begin is still told of its end.
  * </ul>
  *

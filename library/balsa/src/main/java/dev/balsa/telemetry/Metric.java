@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * A counter or gauge of an embedded member, for adapters to monitoring systems.
+ * A counter or gauge of a member or a client, for adapters to monitoring systems.
  *
  * @param name a dot-separated name, such as {@code balsa.commit.index}; a unit is part of the name
  * @param description one sentence of help text

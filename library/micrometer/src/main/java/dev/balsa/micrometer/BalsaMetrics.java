@@ -1,7 +1,6 @@
 package dev.balsa.micrometer;
 
 import dev.balsa.Balsa;
-import dev.balsa.BalsaMember;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
@@ -24,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * }
  *
  * <p>The timer {@code balsa.requests} has the tags {@code operation} and {@code outcome} ({@code
- * success}, {@code rejected} or {@code unknown}). A member also publishes its {@linkplain
- * BalsaMember#metrics counters and gauges}, which have the same names in Prometheus as the
- * server's. Thread-safe.
+ * success}, {@code rejected} or {@code unknown}). The instance's {@linkplain Balsa#metrics counters
+ * and gauges} are published too. Those of a member's node and store have the same names in
+ * Prometheus as the server's. Thread-safe.
  */
 public final class BalsaMetrics implements MeterBinder {
   private final Balsa balsa;
@@ -51,9 +50,7 @@ public final class BalsaMetrics implements MeterBinder {
    */
   @Override
   public void bindTo(MeterRegistry registry) {
-    if (balsa instanceof BalsaMember member) {
-      member.metrics().forEach(metric -> register(metric, registry));
-    }
+    balsa.metrics().forEach(metric -> register(metric, registry));
     var timers =
         Timer.builder("balsa.requests")
             .description("Latency of data structure requests.")

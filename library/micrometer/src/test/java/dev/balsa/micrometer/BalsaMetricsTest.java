@@ -7,10 +7,13 @@ import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.recipes.Subscription;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 @BalsaTest(members = 3)
@@ -76,6 +79,23 @@ class BalsaMetricsTest {
 
     assertThat(List.of(requests("Add", "success"), requests("Add", "rejected"))).containsOnly(1L);
     assertThat(registry.find("balsa.leads").gauge()).isNull();
+  }
+
+  @Test
+  void gaugesCountTheOwnedAndTheFailingPartitionsOfAllGroups(TestCluster cluster) {
+    for (Balsa balsa : List.of(cluster.member(1), cluster.client())) {
+      String part = balsa instanceof BalsaMember ? "member" : "client";
+      new BalsaMetrics(balsa, "part", part).bindTo(registry);
+      balsa.election(part).campaign();
+      Subscription healthy = balsa.partitions(part + "-healthy", 4).join((_, _) -> {});
+      balsa.partitions(part, 3).join((partition, _) -> Objects.checkIndex(partition, 2));
+      cluster.advance(Duration.ofSeconds(1));
+
+      assertThat(gauge("balsa.partitions.owned", part)).isEqualTo(7);
+      assertThat(gauge("balsa.partitions.failing", part)).isOne();
+      healthy.close();
+      assertThat(gauge("balsa.partitions.owned", part)).isEqualTo(3);
+    }
   }
 
   private double gauge(String name, String part) {

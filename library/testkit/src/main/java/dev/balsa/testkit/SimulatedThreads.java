@@ -71,6 +71,11 @@ final class SimulatedThreads implements ApplicationThreads {
   }
 
   @Override
+  public boolean isEndOfProcess(Throwable thrown) {
+    return thrown instanceof ThreadScheduler.Ended;
+  }
+
+  @Override
   public void onHoldReported() {
     scheduler.supervision().onHoldReported();
   }

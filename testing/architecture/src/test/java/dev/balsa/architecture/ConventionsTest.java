@@ -51,9 +51,8 @@ final class ConventionsTest {
             MAIN.getPackage("dev.balsa.recipes").getClasses().stream()
                 .filter(JavaClass::isInterface)
                 .flatMap(type -> type.getMethods().stream())
-                // Applications implement the listeners, and the last always throws.
-                .filter(
-                    method -> !method.getName().matches("lead|onAssigned|onRevoked|newCondition"))
+                // Applications implement the first two, and the last always throws.
+                .filter(method -> !method.getName().matches("lead|run|newCondition"))
                 .map(JavaMethod::getFullName))
         .isSubsetOf(called);
   }

@@ -94,6 +94,7 @@ final class SnippetsTest {
         interface Billing { static void run(Balsa balsa, List<Integer> mailed) {} }
         interface Reports { void send(); }
         void ship(String order) {}
+        String awaitOrder(int partition, long offset) throws InterruptedException { return ""; }
         void checkLimits(String transfer) {}
         void acknowledge(String transfer) {}
         void export(long token) {}

@@ -15,7 +15,7 @@ import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
-import dev.balsa.recipes.PartitionListener;
+import dev.balsa.recipes.PartitionTask;
 import dev.balsa.recipes.Registration;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.testing.Await;
@@ -58,29 +58,30 @@ interface StateContract extends Deployment {
 
   @Test
   default void partitionsAreDividedAndHandedOver() throws Exception {
-    record Owned(Map<Integer, Hold> holds) implements PartitionListener {
+    record Owned(Balsa balsa, Map<Integer, Hold> holds) implements PartitionTask {
       @Override
-      public void onAssigned(int partition, Hold hold) {
+      public void run(int partition, Hold hold) throws InterruptedException {
         holds.put(partition, hold);
-      }
-
-      @Override
-      public void onRevoked(int partition, Hold hold) {
-        holds.remove(partition);
+        try {
+          balsa.sleep(Duration.ofDays(1));
+        } finally {
+          holds.remove(partition);
+        }
       }
     }
     String name = newName();
     Map<Integer, Hold> older = new ConcurrentHashMap<>();
     Map<Integer, Hold> newer = new ConcurrentHashMap<>();
-    Subscription leaving = first().partitions(name, 301).join("older", new Owned(older));
+    Subscription leaving = first().partitions(name, 301).join("older", new Owned(first(), older));
     Await.until("one instance has all", () -> older.size() == 301);
-    Subscription staying = second().partitions(name, 301).join("newer", new Owned(newer));
+    Subscription staying = second().partitions(name, 301).join("newer", new Owned(second(), newer));
     Await.until("each has half", () -> older.size() == 151 && newer.size() == 150);
     int moving = older.keySet().iterator().next();
     Hold old = older.get(moving);
     assertThat(second().partitions(name, 301).owner(moving)).contains("older");
+    assertThat(second().partitions(name, 301).owners()).hasSize(301).containsEntry(moving, "older");
     assertThatIllegalStateException()
-        .isThrownBy(() -> second().partitions(name, 30).join(new Owned(newer)))
+        .isThrownBy(() -> second().partitions(name, 30).join(new Owned(second(), newer)))
         .withMessageContaining("has 301 partitions, not 30");
 
     leaving.close();

@@ -106,7 +106,7 @@ class SchedulerProcessesTest {
 
   /** Waits until a worker has got a shard, after a number of lines. */
   private void awaitShards(int id, int seen) {
-    String message = "worker-" + id + " has the shards";
+    String message = "worker-" + id + " has the shard";
     Await.until(message, () -> output.stream().skip(seen).anyMatch(line -> line.contains(message)));
   }
 

@@ -19,9 +19,8 @@ import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.recipes.Delivery;
-import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.PartitionGroup;
-import dev.balsa.recipes.PartitionListener;
+import dev.balsa.recipes.PartitionTask;
 import dev.balsa.recipes.Registration;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.testkit.TestCluster;
@@ -198,19 +197,15 @@ final class RecipesTest {
   }
 
   private static Subscription join(Balsa balsa, int size, String value, Duration stopTime) {
-    return balsa
-        .partitions(NAME, size)
-        .join(
-            value,
-            new PartitionListener() {
-              @Override
-              public void onAssigned(int partition, Hold hold) {}
-
-              @Override
-              public void onRevoked(int partition, Hold hold) throws InterruptedException {
-                balsa.sleep(stopTime);
-              }
-            });
+    PartitionTask task =
+        (_, _) -> {
+          try {
+            balsa.sleep(Duration.ofDays(1));
+          } catch (InterruptedException mustStop) {
+            balsa.sleep(stopTime);
+          }
+        };
+    return balsa.partitions(NAME, size).join(value, task);
   }
 
   private static List<String> owners(Balsa balsa) {

@@ -64,6 +64,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An embedded member, with access to its components for the server and the test kit. */
@@ -367,7 +368,8 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
 
   @Override
   public List<Metric> metrics() {
-    return MemberGauge.metrics(member, cluster.memberSettings().store());
+    List<Metric> ofMember = MemberGauge.metrics(member, cluster.memberSettings().store());
+    return Stream.concat(ofMember.stream(), super.metrics().stream()).toList();
   }
 
   /** Returns whether the data directory had no log entries and no known peers at startup. */

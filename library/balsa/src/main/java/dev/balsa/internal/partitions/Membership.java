@@ -1,5 +1,8 @@
 package dev.balsa.internal.partitions;
 
+import static java.lang.System.Logger.Level.ERROR;
+import static java.lang.System.Logger.Level.WARNING;
+
 import dev.balsa.internal.holds.GrantedLease;
 import dev.balsa.internal.holds.RecipeContext;
 import dev.balsa.internal.requests.Retries;
@@ -13,19 +16,21 @@ import dev.balsa.internal.threads.SerialTask;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.PartitionGroup;
-import dev.balsa.recipes.PartitionListener;
-import dev.balsa.recipes.Subscription;
+import dev.balsa.recipes.PartitionMembership;
+import dev.balsa.recipes.PartitionTask;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** One instance of a group, which brings its partitions in line with its share. Thread-safe. */
-final class Membership implements Subscription, RecipeContext.Participant {
+final class Membership implements PartitionMembership, RecipeContext.Participant {
   /*
    * No instance leads. Each computes its share from its own copy of the keys, revokes what exceeds
    * it, and claims free partitions for what it lacks. A stale copy can cause a needless move, but
@@ -35,13 +40,25 @@ final class Membership implements Subscription, RecipeContext.Participant {
    * When the lease is lost, so is every hold. The keys outlive an outage of the cluster, though.
    * The instance then writes them again with its next lease, and only afterward lets the lost one
    * be revoked, so the others never see it leave.
+   *
+   * A sick instance leaves as a closed one does, and enters again later. The others therefore need
+   * no rule for sickness, and may be of a release that has none.
    */
 
   private static final System.Logger LOGGER = AsyncLogger.of(PartitionGroup.class);
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
+  private static final int FIRST_ABSENCE_SECONDS = 4;
+
+  /** How often every task must fail before the instance leaves; these failures take 3 s. */
+  private static final int FAILURES_OF_FULL_SHARE = 3;
+
+  /** These take 15 s, during which partitions may arrive whose tasks work. */
+  private static final int FAILURES_OF_PARTIAL_SHARE = 5;
 
   private enum State {
     JOINED,
+    /** Like {@link #LEAVING}, but only for a pause, because all tasks have kept failing. */
+    ABSENT,
     /** The holds are being revoked, and the keys deleted. */
     LEAVING,
     LEFT
@@ -51,13 +68,9 @@ final class Membership implements Subscription, RecipeContext.Participant {
   private final PartitionKeys keys;
   private final Shares shares;
   private final Claims claims;
-  private final Callback<PartitionListener> callback;
-  private final PartitionCallbacks callbacks;
-  private final SerialTask task;
-
-  /** The holds by partition, until the application is done with them. */
-  private final Map<Integer, PartitionHold> holds = new ConcurrentSkipListMap<>();
-
+  private final Callback<PartitionTask> callback;
+  private final PartitionTasks tasks;
+  private final SerialTask step;
   private final AtomicReference<State> state = new AtomicReference<>(State.JOINED);
 
   /**
@@ -72,25 +85,28 @@ final class Membership implements Subscription, RecipeContext.Participant {
   /** The revision that the copy must reach before it can be used. Confined to {@link #advance}. */
   private long awaitedRevision;
 
-  Membership(RecipeContext context, PartitionKeys keys, String value, PartitionListener listener) {
+  /** Confined to {@link #advance}. */
+  private @Nullable FailureStreak absences;
+
+  Membership(RecipeContext context, PartitionKeys keys, String value, PartitionTask task) {
     this.context = context;
     this.keys = keys;
-    this.callback = new Callback<>(context.threads(), listener);
-    this.callbacks = new PartitionCallbacks(context, callback, this::onEnded);
+    this.callback = new Callback<>(context.threads(), task);
     this.shares = new Shares(context, keys);
     this.claims = new Claims(context, keys, value);
     var workers = context.requests().workers();
-    this.task = new SerialTask("an instance of " + keys, context.threads(), workers, this::advance);
+    this.step = new SerialTask("an instance of " + keys, context.threads(), workers, this::advance);
+    this.tasks = new PartitionTasks(context, callback, step::request);
   }
 
-  Subscription join() {
+  PartitionMembership join() {
     AsyncCall.onCreated(this);
     context.participants().add(this);
     if (context.state().isClosing()) {
       leave();
     }
-    shares.addObserver(new Signal(task::request));
-    task.request();
+    shares.addObserver(new Signal(step::request));
+    step.request();
     var _ =
         new Steps.Wait(context.threads(), answered, context.requestDeadline().remainingNanos())
             .await();
@@ -102,17 +118,12 @@ final class Membership implements Subscription, RecipeContext.Participant {
     return this;
   }
 
-  private void onEnded(PartitionHold hold) {
-    holds.remove(hold.partition, hold);
-    task.request();
-  }
-
   /** Sends the next request, if one is needed. It waits for nothing but responses. */
   private void advance() {
     try {
       switch (state.get()) {
         case JOINED -> rebalance();
-        case LEAVING -> withdraw();
+        case ABSENT, LEAVING -> withdraw();
         case LEFT -> {}
       }
     } catch (RuntimeException thrown) {
@@ -122,7 +133,7 @@ final class Membership implements Subscription, RecipeContext.Participant {
       } else {
         context
             .threads()
-            .schedule(isLasting ? Retries.OPERATOR_PAUSE : Retries.PAUSE, task::request);
+            .schedule(isLasting ? Retries.OPERATOR_PAUSE : Retries.PAUSE, step::request);
       }
     }
   }
@@ -136,20 +147,23 @@ final class Membership implements Subscription, RecipeContext.Participant {
     Shares.Share share = shares.of(claims.signature);
     if (share == null || !claims.hasEntered(lease)) {
       awaitedRevision = claims.enter(lease);
+      callback.invoke(_ -> {}); // This is the first call, for which awaitJoined waits.
       answered.complete(true);
       shares.load();
-      task.request();
+      step.request();
       return;
     }
-    callbacks.keepAtMost(share.size());
-    List<Integer> idle = claims.except(holds.keySet());
-    int room = share.size() - callbacks.keptCount();
+    tasks.keepAtMost(share.size());
+    List<Integer> idle = claims.except(tasks.holds.keySet());
+    int room = share.size() - tasks.keptCount();
     List<Integer> free =
         share.free().stream()
             .limit(Math.max(0, share.size() - claims.size()))
             .filter(each -> !claims.contains(each))
             .toList();
-    if (idle.size() > room) {
+    if (tasks.areAllFailing(failuresToLeave(room))) {
+      leaveForAPause();
+    } else if (idle.size() > room) {
       await(claims.release(idle.subList(room, idle.size())));
     } else if (!idle.isEmpty()) {
       assign(lease, claims.regain(lease, idle));
@@ -157,34 +171,58 @@ final class Membership implements Subscription, RecipeContext.Participant {
       assign(lease, claims.claim(lease, free));
       // A claim fails only because of a change that the copy lacks.
       await(share.revision() + 1);
-    } else if (holds.values().stream().allMatch(PartitionHold::isOpen)) {
+    } else if (tasks.holds.values().stream().allMatch(PartitionHold::isOpen)) {
       claims.forgetLostLeases();
     }
   }
 
+  private int failuresToLeave(int room) {
+    if (room > 0) {
+      return FAILURES_OF_PARTIAL_SHARE;
+    }
+    return absences == null || absences.isOver() ? FAILURES_OF_FULL_SHARE : 1;
+  }
+
+  private void leaveForAPause() {
+    state.compareAndSet(State.JOINED, State.ABSENT);
+    var streak = FailureStreak.after(absences, FIRST_ABSENCE_SECONDS, context.threads());
+    absences = streak;
+    LOGGER.log(WARNING, "all tasks fail; leaving " + keys + " for " + streak.pauseSeconds() + " s");
+    // A timer could not be canceled, and would keep a closed instance in memory for a minute.
+    context.threads().start("balsa-partitions", () -> returnAfter(streak.pause()));
+    step.request();
+  }
+
+  private void returnAfter(Deadline pause) {
+    pause.awaitUninterruptibly(left);
+    tasks.streaks.clear();
+    state.compareAndSet(State.ABSENT, State.JOINED);
+    step.request();
+  }
+
   private void await(long revision) {
     awaitedRevision = Math.max(awaitedRevision, revision);
-    task.request();
+    step.request();
   }
 
   private void assign(GrantedLease lease, Map<Integer, KeyValue> written) {
     written.forEach((partition, pair) -> {
       await(pair.modRevision());
-      var hold = new PartitionHold(shares, lease, partition, pair, callbacks::revoke);
+      var hold = new PartitionHold(shares, lease, partition, pair);
       hold.watch();
       if (hold.grant()) {
-        holds.put(partition, hold);
-        callbacks.assign(hold);
+        tasks.assign(hold);
       }
     });
-    task.request();
+    step.request();
   }
 
   private void withdraw() {
-    boolean areAllEnded = holds.isEmpty();
-    if (claims.leave(holds.keySet())) {
-      task.request();
-    } else if (areAllEnded) {
+    tasks.keepAtMost(0);
+    boolean areAllEnded = tasks.areAllEnded();
+    if (claims.leave(tasks.holds.keySet())) {
+      step.request();
+    } else if (areAllEnded && state.get() == State.LEAVING) {
       state.set(State.LEFT);
       claims.close();
       shares.close();
@@ -197,16 +235,27 @@ final class Membership implements Subscription, RecipeContext.Participant {
   private void fail(RuntimeException cause) {
     failure = cause;
     if (answered.isDone() && !CloseScope.isRejection(cause)) {
-      LOGGER.log(System.Logger.Level.ERROR, "leaving " + keys + ": " + cause.getMessage());
+      LOGGER.log(ERROR, "leaving " + keys + ": " + cause.getMessage());
     }
     leave();
   }
 
   private void leave() {
-    state.compareAndSet(State.JOINED, State.LEAVING);
-    callbacks.close();
+    state.updateAndGet(now -> now == State.LEFT ? now : State.LEAVING);
+    tasks.close();
     answered.complete(true);
-    task.request();
+    step.request();
+  }
+
+  @Override
+  public Map<Integer, Hold> owned() {
+    return Collections.unmodifiableMap(tasks.holds);
+  }
+
+  @Override
+  public Set<Integer> failing() {
+    tasks.streaks.values().removeIf(FailureStreak::isOver);
+    return Set.copyOf(tasks.streaks.keySet());
   }
 
   @Override
@@ -215,7 +264,7 @@ final class Membership implements Subscription, RecipeContext.Participant {
   }
 
   @Override
-  public boolean awaitFirstCall(Duration timeout) throws InterruptedException {
+  public boolean awaitJoined(Duration timeout) throws InterruptedException {
     return callback.awaitFirstCall(timeout);
   }
 
@@ -227,7 +276,7 @@ final class Membership implements Subscription, RecipeContext.Participant {
   }
 
   private void awaitLeft(long startNanos) {
-    if (!callbacks.isCaller()) {
+    if (tasks.holdOfCaller() == null) {
       new Deadline(context.threads(), startNanos, CLOSE_WAIT.toNanos()).awaitUninterruptibly(left);
     }
   }
@@ -240,9 +289,9 @@ final class Membership implements Subscription, RecipeContext.Participant {
   @Override
   public void closeWithInstance(long startNanos) {
     awaitLeft(startNanos);
-    if (callbacks.isCaller()) {
-      // No revocation can run before this call returns, so the partitions are left to expire.
-      holds.values().forEach(PartitionHold::adopt);
+    PartitionHold own = tasks.holdOfCaller();
+    if (own != null) {
+      own.adopt(); // The task cannot return before this call does, so its hold is left to expire.
     }
   }
 

@@ -7,7 +7,7 @@ import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.KeyValue;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The hold on a partition. An instance regains a partition by writing its key again, so the token
@@ -16,18 +16,15 @@ import java.util.function.Consumer;
 final class PartitionHold extends LeasedKey {
   final int partition;
   private final long createRevision;
-  private final Consumer<PartitionHold> onClosed;
 
-  PartitionHold(
-      KeyCache cache,
-      GrantedLease lease,
-      int partition,
-      KeyValue written,
-      Consumer<PartitionHold> onClosed) {
+  /** Completes when the application has closed this hold, or with true if it is lost. */
+  final CompletableFuture<Boolean> gone = new CompletableFuture<>();
+
+  PartitionHold(KeyCache cache, GrantedLease lease, int partition, KeyValue written) {
     super(cache, lease, written.key(), written.modRevision(), new Signal());
     this.partition = partition;
     this.createRevision = written.createRevision();
-    this.onClosed = onClosed;
+    whenLost(() -> gone.complete(true));
   }
 
   @Override
@@ -47,7 +44,7 @@ final class PartitionHold extends LeasedKey {
     } finally {
       // Only now, because regaining the key before its deletion would look like a loss.
       if (!isOpen()) {
-        onClosed.accept(this);
+        gone.complete(false);
       }
     }
   }

@@ -1,6 +1,7 @@
 package dev.balsa.internal.partitions;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.internal.holds.KeyCache;
 import dev.balsa.internal.holds.RecipeContext;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.KeyLayout;
@@ -9,6 +10,7 @@ import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * The keys of a group: {@code SIZE/instance/ID} for each instance, and {@code SIZE/owner/NUMBER}
@@ -36,6 +38,14 @@ record PartitionKeys(Bytes group, int size) {
     return KeyLayout.concat(ownerPrefix(), Bytes.utf8(Integer.toString(partition)));
   }
 
+  /** Reverses {@link #owner}, or returns empty for any other key. */
+  OptionalInt partitionOf(Bytes key) {
+    String name = key.utf8();
+    long number = KeyCache.number(name.substring(name.lastIndexOf('/') + 1), -1);
+    boolean isOwner = number >= 0 && number < size && key.equals(owner((int) number));
+    return isOwner ? OptionalInt.of((int) number) : OptionalInt.empty();
+  }
+
   static Bytes signature(String id, String value) {
     return Bytes.utf8(id + " " + value);
   }
@@ -55,6 +65,13 @@ record PartitionKeys(Bytes group, int size) {
   /** Returns a read that finds out the number of partitions that the instances have. */
   RangeRequest anyKey() {
     return RangeRequest.prefix(group).withLimit(1);
+  }
+
+  /** Throws {@link #otherSize} if a key of the group has another number of partitions. */
+  void requireSize(KeyValue pair) {
+    if (!pair.key().utf8().startsWith(prefix().utf8())) {
+      throw otherSize(pair);
+    }
   }
 
   /** Returns the exception for a key of the group that does not begin with {@link #prefix}. */

@@ -10,11 +10,18 @@ import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.recipes.PartitionGroup;
-import dev.balsa.recipes.PartitionListener;
-import dev.balsa.recipes.Subscription;
+import dev.balsa.recipes.PartitionMembership;
+import dev.balsa.recipes.PartitionTask;
+import dev.balsa.telemetry.Metric;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import java.util.zip.CRC32;
 
 /** A group of partitions. Only its memberships have state. */
@@ -29,6 +36,21 @@ public final class PartitionsRecipe implements PartitionGroup {
     }
     this.context = context;
     this.keys = new PartitionKeys(prefix, size);
+  }
+
+  /** Returns the gauges of a member or client, which add up all of its memberships. */
+  public static List<Metric> metrics(RecipeContext context) {
+    LongSupplier owned = () -> sum(context, each -> each.owned().size());
+    LongSupplier failing = () -> sum(context, each -> each.failing().size());
+    return List.of(
+        new Metric("balsa.partitions.owned", "Partitions that this instance owns.", false, owned),
+        new Metric("balsa.partitions.failing", "Partitions whose task fails.", false, failing));
+  }
+
+  private static long sum(RecipeContext context, ToLongFunction<Membership> count) {
+    return List.copyOf(context.participants()).stream()
+        .mapToLong(each -> each instanceof Membership joined ? count.applyAsLong(joined) : 0)
+        .sum();
   }
 
   @Override
@@ -49,8 +71,8 @@ public final class PartitionsRecipe implements PartitionGroup {
     KeyValue pair = KeyHandle.first(context.read(ReadMode.LINEARIZABLE, read));
     if (pair == null) {
       KeyValue any = KeyHandle.first(context.read(ReadMode.LINEARIZABLE, keys.anyKey()));
-      if (any != null && !any.key().utf8().startsWith(keys.prefix().utf8())) {
-        throw keys.otherSize(any);
+      if (any != null) {
+        keys.requireSize(any);
       }
       return Optional.empty();
     }
@@ -58,16 +80,28 @@ public final class PartitionsRecipe implements PartitionGroup {
   }
 
   @Override
-  public Subscription join(PartitionListener listener) {
-    return join(context.address(), listener);
+  public Map<Integer, String> owners() {
+    Map<Integer, String> owners = new TreeMap<>();
+    RangeRequest read = RangeRequest.prefix(keys.group());
+    for (KeyValue pair : context.read(ReadMode.LINEARIZABLE, read).kvs()) {
+      keys.requireSize(pair);
+      keys.partitionOf(pair.key())
+          .ifPresent(partition -> owners.put(partition, PartitionKeys.valueOf(pair.value())));
+    }
+    return context.report(Collections.unmodifiableMap(owners));
   }
 
   @Override
-  public Subscription join(String value, PartitionListener listener) {
+  public PartitionMembership join(PartitionTask task) {
+    return join(context.address(), task);
+  }
+
+  @Override
+  public PartitionMembership join(String value, PartitionTask task) {
     RetriedCode.check();
     NonBlocking.check();
     context.state().requireOpen();
-    return new Membership(context, keys, KeyLayout.checked("value", value), listener).join();
+    return new Membership(context, keys, KeyLayout.checked("value", value), task).join();
   }
 
   @Override

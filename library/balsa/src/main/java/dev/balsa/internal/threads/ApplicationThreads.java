@@ -77,7 +77,12 @@ public interface ApplicationThreads extends NanoClock {
     return callbacks();
   }
 
-  /** Interrupts a thread of {@link #callbacks}. */
+  /** Like {@link #callbacks}, but for tasks that are many and last long. */
+  default Executor virtualThreads() {
+    return callbacks();
+  }
+
+  /** Interrupts a thread of {@link #callbacks} or {@link #virtualThreads}. */
   default void interrupt(Thread thread) {
     thread.interrupt();
   }
@@ -91,6 +96,11 @@ public interface ApplicationThreads extends NanoClock {
    * Receives what a callback or an asynchronous call throws, so that an assertion can fail a test.
    */
   default void onThrown(Throwable failure) {}
+
+  /** Returns whether a throwable only unwinds a thread whose simulated process has ended. */
+  default boolean isEndOfProcess(Throwable thrown) {
+    return false;
+  }
 
   /**
    * Is called, without any lock, just before the application learns that it has a hold or who

@@ -123,10 +123,7 @@ public final class RealThreads implements ApplicationThreads {
   /** Never reuses a thread, because a thread that ends may still own a reentrant lock. */
   private void startCallback(Runnable task) {
     if (!CALLBACK_THREADS.tryAcquire()) {
-      Thread.ofVirtual()
-          .name("balsa-callback")
-          .inheritInheritableThreadLocals(false)
-          .start(inContext(task));
+      virtualThreads().execute(task);
       return;
     }
     start(
@@ -138,6 +135,15 @@ public final class RealThreads implements ApplicationThreads {
             CALLBACK_THREADS.release();
           }
         });
+  }
+
+  @Override
+  public Executor virtualThreads() {
+    return task ->
+        Thread.ofVirtual()
+            .name("balsa-callback")
+            .inheritInheritableThreadLocals(false)
+            .start(inContext(task));
   }
 
   @Override

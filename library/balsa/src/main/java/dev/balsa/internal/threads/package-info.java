@@ -20,6 +20,8 @@
  *   <dt>{@link ApplicationThreads#callbacks callbacks}
  *   <dd>run code that may own a lock or be interrupted, namely an {@code onLost} action or an
  *       {@link AsyncCall}. Each task gets a new thread.
+ *   <dt>{@link ApplicationThreads#virtualThreads virtualThreads}
+ *   <dd>run the tasks of partitions, of which an instance may have thousands.
  *   <dt>{@link Workers}
  *   <dd>do an instance's own background work. They never run or wait for the application's code.
  * </dl>

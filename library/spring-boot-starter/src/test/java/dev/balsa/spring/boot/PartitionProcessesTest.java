@@ -10,7 +10,6 @@ import dev.balsa.exception.LockLostException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.faults.ChildProcess;
 import dev.balsa.recipes.Hold;
-import dev.balsa.recipes.PartitionListener;
 import dev.balsa.server.ClientPort;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.CampaignOnly;
@@ -27,7 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -44,31 +42,20 @@ class PartitionProcessesTest {
 
   /** Numbers the writes of each partition. It never checks whether its holds are still valid. */
   @EnableAutoConfiguration
-  static class Worker implements PartitionListener {
-    private final Map<Integer, Hold> owned = new ConcurrentHashMap<>();
-
-    public static void main(String[] arguments) throws InterruptedException {
-      var context = SpringApplication.run(Worker.class, arguments);
-      Balsa balsa = context.getBean(Balsa.class);
-      Worker worker = context.getBean(Worker.class);
-      while (true) {
-        worker.owned.forEach((partition, hold) -> write(balsa, partition, hold));
-        balsa.sleep(Duration.ofMillis(100));
-      }
+  static class Worker {
+    public static void main(String[] arguments) {
+      SpringApplication.run(Worker.class, arguments).getBean(Balsa.class).terminated().join();
     }
 
     Worker(Balsa balsa) {
-      balsa.partitions("work", PARTITIONS).join(this);
+      balsa.partitions("work", PARTITIONS).join((partition, hold) -> work(balsa, partition, hold));
     }
 
-    @Override
-    public void onAssigned(int partition, Hold hold) {
-      owned.put(partition, hold);
-    }
-
-    @Override
-    public void onRevoked(int partition, Hold hold) {
-      owned.remove(partition);
+    private static void work(Balsa balsa, int partition, Hold hold) throws InterruptedException {
+      while (true) {
+        write(balsa, partition, hold);
+        balsa.sleep(Duration.ofMillis(100));
+      }
     }
 
     private static void write(Balsa balsa, int partition, Hold hold) {
@@ -80,7 +67,7 @@ class PartitionProcessesTest {
             });
         IO.println("wrote %d %d %d".formatted(partition, number, hold.token()));
       } catch (LockLostException | RequestFailedException fencedOrUnknown) {
-        // The next round uses the current holds.
+        // The task is interrupted if its hold is lost.
       }
     }
   }

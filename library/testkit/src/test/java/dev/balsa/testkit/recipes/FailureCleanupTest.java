@@ -40,7 +40,6 @@ import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.DistributedReadWriteLock;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
-import dev.balsa.recipes.PartitionListener;
 import dev.balsa.recipes.Registration;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.testing.Await;
@@ -182,21 +181,13 @@ class FailureCleanupTest {
     assertThat(other.lock("l").tryAcquire(ofSeconds(5))).isNotNull();
   }
 
-  private static final class IdleListener implements PartitionListener {
-    @Override
-    public void onAssigned(int partition, Hold hold) {}
-
-    @Override
-    public void onRevoked(int partition, Hold hold) {}
-  }
-
   @Test
   void deniedJoinLeavesNothingToRetry() {
     RecipeContext context = plantedContext();
     var _ = context.lease().get();
     areWritesDenied = true;
     var group = new PartitionsRecipe(context, KeyLayout.partitions("g"), 8);
-    assertThatThrownBy(() -> group.join(new IdleListener())).hasMessageContaining("planted");
+    assertThatThrownBy(() -> group.join((_, _) -> {})).hasMessageContaining("planted");
     cluster.advance(ofSeconds(1));
     assertThat(context.participants()).isEmpty();
   }
@@ -205,7 +196,7 @@ class FailureCleanupTest {
   void membershipEndsIfItsClaimsAreRejected() {
     txnOpsMax = 64;
     var group = new PartitionsRecipe(plantedContext(), KeyLayout.partitions("g"), 128);
-    Subscription membership = group.join(new IdleListener());
+    Subscription membership = group.join((_, _) -> {});
     cluster.advance(ofSeconds(1));
     assertThat(membership.terminated()).isCompletedExceptionally();
   }

@@ -15,6 +15,7 @@ import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedBarrier;
+import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.DistributedMap;
@@ -29,7 +30,8 @@ import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.MapChange;
 import dev.balsa.recipes.MapPage;
 import dev.balsa.recipes.PartitionGroup;
-import dev.balsa.recipes.PartitionListener;
+import dev.balsa.recipes.PartitionMembership;
+import dev.balsa.recipes.PartitionTask;
 import dev.balsa.recipes.Registration;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.testing.CampaignPart;
@@ -50,7 +52,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -59,7 +60,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -818,32 +819,51 @@ class GuideSeedsTest {
         });
   }
 
-  private static void joinAccounts(Balsa balsa, Consumer<Map<Integer, Hold>> shares) {
-    // recipes/partitions.md
-    PartitionGroup accounts = balsa.partitions("accounts", 64);
-    Map<Integer, Hold> owned = new ConcurrentHashMap<>();
-    accounts.join(
-        new PartitionListener() {
-          @Override
-          public void onAssigned(int partition, Hold hold) {
-            owned.put(partition, hold); // start the partition's work here, and return
-          }
-
-          @Override
-          public void onRevoked(int partition, Hold hold) {
-            owned.remove(partition); // return only when that work has stopped
-          }
-        });
-
-    Hold own = owned.get(accounts.partitionOf("ann"));
-    if (own != null) {
-      balsa.runInTransaction(tx -> {
-        tx.require(own); // a former owner writes nothing
-        balsa.counter("ann").within(tx).add(1);
-      });
+  /** A stream of orders, of which each is its partition and its offset. */
+  private record OrderStream(Balsa balsa, Map<Integer, List<Long>> shipped) {
+    private String awaitOrder(int partition, long offset) throws InterruptedException {
+      balsa.sleep(ofMillis(200));
+      return partition + " " + offset;
     }
-    // end
-    shares.accept(owned);
+
+    private void ship(String order) {
+      String[] fields = order.split(" ", 2);
+      List<Long> offsets =
+          shipped.computeIfAbsent(Integer.valueOf(fields[0]), _ -> new ArrayList<>());
+      long offset = Long.parseLong(fields[1]);
+      assertThat(offset == 0 || offsets.contains(offset - 1)).as("no order is skipped").isTrue();
+      offsets.add(offset);
+    }
+
+    PartitionMembership consume() {
+      // recipes/partitions.md
+      PartitionGroup group = balsa.partitions("orders", 12);
+      PartitionTask consumer =
+          (partition, hold) -> {
+            DistributedCounter checkpoint = balsa.counter("orders-" + partition);
+            LongConsumer save =
+                offset ->
+                    balsa.runInTransaction(tx -> {
+                      tx.require(hold); // a former owner writes nothing
+                      checkpoint.within(tx).set(offset);
+                    });
+            long next = checkpoint.get();
+            try {
+              while (true) {
+                ship(awaitOrder(partition, next)); // is interrupted when the partition must move
+                if (++next % 100 == 0) {
+                  save.accept(next);
+                }
+              }
+            } finally {
+              Thread.interrupted(); // clears the interrupt, which would reject the write
+              save.accept(next);
+            }
+          };
+      PartitionMembership membership = group.join(consumer);
+      // end
+      return membership;
+    }
   }
 
   @SeedTest(seeds = SEEDS)
@@ -851,17 +871,34 @@ class GuideSeedsTest {
     test(
         run,
         (guide, app) -> {
-          Map<String, Map<Integer, Hold>> shares = new HashMap<>();
-          guide.start((balsa, name) -> joinAccounts(balsa, owned -> shares.put(name, owned)));
+          Map<Integer, List<Long>> shipped = new HashMap<>();
+          Map<String, PartitionMembership> memberships = new HashMap<>();
+          guide.start(
+              (balsa, name) -> memberships.put(name, new OrderStream(balsa, shipped).consume()));
           app.eventually(
-              "the shares are even",
+              "the shares are even, and every partition has shipped an order",
               _ ->
-                  shares.values().stream()
-                      .map(Map::size)
-                      .sorted()
-                      .toList()
-                      .equals(List.of(21, 21, 22)));
+                  shipped.size() == 12
+                      && memberships.values().stream().allMatch(each -> each.owned().size() == 4));
         });
+  }
+
+  @Test
+  void partitionsRepeatNoOrderInAPlannedMove() {
+    try (TestCluster cluster = new TestCluster(1, 1)) {
+      Map<Integer, List<Long>> shipped = new HashMap<>();
+      Balsa first = cluster.client();
+      new OrderStream(first, shipped).consume();
+      cluster.advance(ofSeconds(1));
+      new OrderStream(cluster.client(), shipped).consume();
+      cluster.advance(ofSeconds(1));
+      first.close();
+      cluster.advance(ofSeconds(2));
+
+      assertThat(shipped.values())
+          .hasSize(12)
+          .allSatisfy(offsets -> assertThat(offsets).contains(12L).doesNotHaveDuplicates());
+    }
   }
 
   @SeedTest(seeds = SEEDS)

@@ -18,8 +18,8 @@ import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.PartitionGroup;
-import dev.balsa.recipes.PartitionListener;
-import dev.balsa.recipes.Subscription;
+import dev.balsa.recipes.PartitionMembership;
+import dev.balsa.recipes.PartitionTask;
 import dev.balsa.testing.CampaignOnly;
 import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Seeds;
@@ -27,6 +27,7 @@ import dev.balsa.testkit.SeededClusters;
 import dev.balsa.testkit.TestCluster;
 import dev.balsa.testkit.recipes.MeteredBackend.Work;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -34,7 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -51,10 +52,12 @@ class PartitionsTest {
   private final List<String> events = new ArrayList<>();
   private int assignments;
 
-  private class Instance implements PartitionListener {
-    final Map<Integer, Hold> owned = new TreeMap<>();
+  private class Instance implements PartitionTask {
+    /** The holds of the running tasks. The end of a test unwinds all of them at once. */
+    final Map<Integer, Hold> owned = new ConcurrentSkipListMap<>();
+
     final Balsa balsa;
-    Subscription membership;
+    PartitionMembership membership;
     Duration stopTime = Duration.ZERO;
 
     Instance(Balsa balsa) {
@@ -68,17 +71,22 @@ class PartitionsTest {
     }
 
     @Override
-    public void onAssigned(int partition, Hold hold) {
+    public void run(int partition, Hold hold) throws InterruptedException {
       owned.put(partition, hold);
       assignments++;
       events.add("assigned " + partition);
+      try {
+        work();
+      } catch (InterruptedException mustStop) {
+        balsa.sleep(stopTime);
+        owned.remove(partition);
+        events.add((hold.isHeld() ? "stopped " : "lost ") + partition);
+        throw mustStop;
+      }
     }
 
-    @Override
-    public void onRevoked(int partition, Hold hold) throws InterruptedException {
-      balsa.sleep(stopTime);
-      owned.remove(partition);
-      events.add((hold.isHeld() ? "stopped " : "lost ") + partition);
+    void work() throws InterruptedException {
+      balsa.sleep(ChronoUnit.FOREVER.getDuration());
     }
   }
 
@@ -179,7 +187,7 @@ class PartitionsTest {
   }
 
   @Test
-  void theNextOwnerStartsAfterTheCallbackEvenIfItOutlastsTheClose() {
+  void theNextOwnerStartsAfterTheTaskEvenIfItOutlastsTheClose() {
     Instance first = new Instance(cluster.client()).join(1);
     new Instance(cluster.client()).join(1);
     cluster.advance(ofSeconds(1));
@@ -209,37 +217,132 @@ class PartitionsTest {
   }
 
   @Test
-  void aListenerMayCloseItsOwnMembership() {
+  void aMemberHandsOverCleanlyIfItLeavesTheGroupBeforeItIsRemoved() {
+    Instance clean = new Instance(cluster.member(3)).join(1);
+    new Instance(cluster.member(2)).join(1);
+    new Instance(cluster.member(1)).join(1);
+    cluster.advance(ofSeconds(1));
+
+    clean.membership.close();
+    clean.membership.terminated().join();
+    cluster.advance(ofMillis(200));
+    cluster.removeMember(3);
+    assertThat(events).containsExactly("assigned 0", "stopped 0", "assigned 0");
+
+    events.clear();
+    cluster.removeMember(2);
+    cluster.advance(ofSeconds(2));
+    assertThat(events).doesNotContain("stopped 0", "assigned 0");
+    cluster.advance(ofSeconds(LEASE_SECONDS + 2));
+    assertThat(events).endsWith("assigned 0");
+  }
+
+  @Test
+  void aTaskMayCloseItsOwnMembership() {
     Instance instance =
         new Instance(cluster.client()) {
           @Override
-          public void onAssigned(int partition, Hold hold) {
-            super.onAssigned(partition, hold);
+          void work() throws InterruptedException {
             membership.close();
+            super.work();
           }
         }.join(3);
     cluster.advance(ofMillis(500));
 
     assertThat(events).containsExactly("assigned 0", "stopped 0");
-    assertThat(instance.balsa.partitions("g", 7).owner(0)).isEmpty();
+    assertThat(instance.membership.terminated()).isCompleted();
+    assertThat(instance.balsa.partitions("g", 7).owners()).isEmpty();
   }
 
   @Test
-  void aPartitionThatFailsToStartIsRetriedAndDelaysNoOther() {
-    new Instance(cluster.client()) {
-      @Override
-      public void onAssigned(int partition, Hold hold) {
-        super.onAssigned(partition, hold);
-        if (events.size() == 1) {
-          throw new IllegalStateException("planted");
-        }
-      }
-    }.join(2);
+  void aTaskThatClosesItsInstanceKeepsOnlyItsOwnPartitionUntilTheLeaseExpires() {
+    Balsa client = cluster.client();
+    List<Duration> closeTimes = new ArrayList<>();
+    client
+        .partitions("g", 2)
+        .join((partition, _) -> {
+          client.sleep(ofSeconds(partition == 0 ? 1 : 60));
+          Duration start = cluster.elapsed();
+          client.close();
+          closeTimes.add(cluster.elapsed().minus(start));
+        });
+    cluster.advance(ofSeconds(3));
 
-    cluster.advance(ofMillis(900));
-    assertThat(events).containsExactly("assigned 0", "stopped 0", "assigned 1");
+    assertThat(closeTimes).singleElement().matches(time -> time.toSeconds() == 0);
+    PartitionGroup group = cluster.member(1).partitions("g", 2);
+    assertThat(group.owners()).containsKey(0);
+    cluster.advance(ofSeconds(LEASE_SECONDS));
+    assertThat(group.owners()).isEmpty();
+  }
+
+  @Test
+  void aTaskThatReturnsKeepsItsPartitionUntilItMustMove() {
+    List<Hold> holds = new ArrayList<>();
+    PartitionGroup group = cluster.client().partitions("g", 2);
+    PartitionMembership first = group.join("first", (_, hold) -> holds.add(hold));
+    cluster.advance(ofSeconds(3));
+    assertThat(holds).hasSize(2).allMatch(Hold::isHeld);
+
+    new Instance(cluster.client()).join(2);
     cluster.advance(ofMillis(500));
-    assertThat(events).hasSize(4).endsWith("assigned 0");
+
+    assertThat(holds).map(Hold::isHeld).containsExactly(true, false);
+    assertThat(first.owned()).isEqualTo(Map.of(0, holds.getFirst()));
+    assertThat(group.owners()).isEqualTo(Map.of(0, "first", 1, "instance 0"));
+  }
+
+  @Test
+  void tasksStopTogetherWhenTheirOwnerIsCutOff() {
+    Instance cutOff = new Instance(cluster.client()).join(60);
+    cutOff.stopTime = ofSeconds(1);
+    cluster.advance(ofSeconds(1));
+
+    cluster.isolate(cutOff.balsa);
+    cluster.advance(ofSeconds(LEASE_SECONDS + 1));
+
+    assertThat(cutOff.owned).isEmpty();
+    assertThat(events).filteredOn(event -> event.startsWith("lost")).hasSize(60);
+  }
+
+  @Test
+  void anOwnerRegainsItsPartitionsWhileTheirTasksAreStillStopping() {
+    Instance slow = new Instance(cluster.client()).join(4);
+    new Instance(cluster.client()).join(4);
+    cluster.advance(ofSeconds(1));
+    PartitionGroup group = cluster.member(1).partitions("g", 4);
+    Map<Integer, String> before = group.owners();
+    slow.stopTime = ofSeconds(35);
+
+    IntStream.rangeClosed(1, 3).forEach(cluster::isolate);
+    cluster.advance(ofSeconds(LEASE_SECONDS + 1));
+    events.clear();
+    cluster.heal();
+    cluster.advance(ofSeconds(25));
+
+    assertThat(group.owners()).isEqualTo(before);
+    assertThat(slow.membership.owned().values()).hasSize(2).allMatch(Hold::isHeld);
+    assertThat(events).containsExactlyInAnyOrder("assigned 2", "assigned 3");
+    events.clear();
+    cluster.advance(ofSeconds(10));
+    assertThat(events).containsExactlyInAnyOrder("lost 0", "lost 1", "assigned 0", "assigned 1");
+    assertThat(events).containsSubsequence("lost 0", "assigned 0");
+    assertThat(slow.owned).isEqualTo(slow.membership.owned());
+  }
+
+  @Test
+  void anInstanceHasJoinedEvenIfItsShareIsEmpty() throws InterruptedException {
+    new Instance(cluster.client()).join(1);
+    Balsa late = cluster.client();
+    cluster.isolate(late);
+    PartitionMembership membership = new Instance(late).join(1).membership;
+    assertThat(membership.awaitJoined(ofSeconds(1))).isFalse();
+
+    cluster.heal();
+
+    assertThat(membership.awaitJoined(ofSeconds(30))).isTrue();
+    assertThat(membership.awaitFirstCall(Duration.ZERO)).isTrue();
+    cluster.advance(ofSeconds(1));
+    assertThat(membership.owned()).isEmpty();
   }
 
   @Test
@@ -267,6 +370,9 @@ class PartitionsTest {
           .withMessageContaining(message);
       assertThatIllegalStateException()
           .isThrownBy(() -> other.partitions("g", size).owner(0))
+          .withMessageContaining(message);
+      assertThatIllegalStateException()
+          .isThrownBy(() -> other.partitions("g", size).owners())
           .withMessageContaining(message);
     }
     assertThat(cluster.member(2).partitions("g", 64).owner(63)).contains("instance 0");
@@ -316,12 +422,22 @@ class PartitionsTest {
     var context = new RecipeContext(requests, new SharedLease(requests, null, 600), "client");
     Instance instance = new Instance(client);
 
-    new PartitionsRecipe(context, KeyLayout.partitions("g"), 4096).join(instance);
+    PartitionGroup group = new PartitionsRecipe(context, KeyLayout.partitions("g"), 4096);
+    PartitionMembership membership = group.join(instance);
     cluster.advance(ofSeconds(2));
 
     assertThat(instance.owned).hasSize(4096);
     assertThat(work.get(Work.WATCHES)).isOne();
     assertThat(work.get(Work.REQUESTS)).isLessThanOrEqualTo(3 + 41);
+
+    work.clear();
+    assertThat(membership.owned()).hasSize(4096);
+    assertThat(group.owners()).hasSize(4096);
+    assertThat(work.get(Work.REQUESTS)).isOne();
+
+    work.clear();
+    membership.close();
+    assertThat(work.get(Work.REQUESTS)).isEqualTo(1 + 41);
   }
 
   @Test

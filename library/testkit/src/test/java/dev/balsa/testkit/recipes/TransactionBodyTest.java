@@ -9,6 +9,7 @@ import dev.balsa.Machine;
 import dev.balsa.codec.Codec;
 import dev.balsa.codec.TypeToken;
 import dev.balsa.recipes.Hold;
+import dev.balsa.recipes.PartitionMembership;
 import dev.balsa.recipes.Transaction;
 import dev.balsa.testkit.TestCluster;
 import java.io.IOException;
@@ -57,7 +58,8 @@ class TransactionBodyTest {
           DistributedReadWriteLock.writeLock Hold.token Hold.isHeld Delivery.value Delivery.attempt
           LeaderElection.isLeader Registration.hold Registration.terminated
           Subscription.terminated Subscription.close
-          Balsa.partitions PartitionGroup.size PartitionGroup.partitionOf
+          Balsa.partitions PartitionGroup.size PartitionGroup.partitionOf Balsa.metrics
+          PartitionMembership.owned PartitionMembership.failing
           """
               .split("\\s+"));
 
@@ -69,7 +71,7 @@ class TransactionBodyTest {
       Set.of(
           "BlockingTask",
           "LeaderListener",
-          "PartitionListener",
+          "PartitionTask",
           "ClientBuilder",
           "MemberBuilder",
           "Machine",
@@ -176,6 +178,7 @@ class TransactionBodyTest {
     targets.addAll(List.of(balsa.semaphore("s", 1), balsa.latch("l", 1), balsa.barrier("b", 1)));
     targets.addAll(List.of(balsa.election("e").campaign(), map.register("r", "r")));
     targets.addAll(List.of(hold.onLost(() -> {}), balsa.partitions("p", 2)));
+    targets.add(balsa.partitions("joined", 2).join((_, _) -> {}));
     targets.add(
         balsa instanceof BalsaMember member
             ? member.machine(Echo.class)
@@ -212,6 +215,8 @@ class TransactionBodyTest {
         interfaces(target.getClass())
             .map(type -> type.getSimpleName() + "." + method.getName())
             .anyMatch(name -> LOCAL.contains(name) || name.equals(NEXT_ID));
+    // Unlike other subscriptions, it writes when it is closed.
+    isAllowed &= !(target instanceof PartitionMembership && method.getName().equals("close"));
     Throwable failure = null;
     try {
       Object[] arguments =
