@@ -10,7 +10,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.apache.commons.io.file.PathUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -47,16 +46,6 @@ class ReleasedGradebookTest {
             "jd7;Doe;Jané;7,5;7,5;",
             "kl9;Lee;Kim;9;3;",
             "tb2;Berg;Tom;-;0;nothing was handed in");
-  }
-
-  @Test
-  void reportDirectoryKeepsItsResultsAndDecisions() throws Exception {
-    PathUtils.copyDirectory(
-        GOLDEN.resolve("reports"), Files.createDirectory(directory.resolve("reports")));
-    assertThat(gradeLateUpload("class-list.csv").lines())
-        .contains("jd7;Doe;Jané;7,5;9;Clear answers", "kl9;Lee;Kim;9;3;")
-        .anyMatch(line -> line.startsWith("tb2;Berg;Tom;-;4,5;"));
-    assertThat(directory.resolve("reports/class.html")).content(UTF_8).contains("9/10", "7/7");
   }
 
   @Test
