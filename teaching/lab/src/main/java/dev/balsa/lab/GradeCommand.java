@@ -41,7 +41,8 @@ import picocli.CommandLine.Parameters;
       "Also writes a report for each student and a page for the class. Files that match no student"
           + " are listed on standard error.",
       "With --class, writes a gradebook and a file for the platform to import, and asks about every"
-          + " doubt in decisions.csv. Later runs add their uploads and apply your decisions.",
+          + " doubt in decisions.csv. Later runs add their uploads, apply your decisions,"
+          + " and list the grades that have changed.",
       "Exit codes: 0 the class was graded, even if students failed; 1 no submission was found, or "
           + "the challenges cannot be replayed; 2 invalid usage."
     },
@@ -156,6 +157,10 @@ final class GradeCommand extends SubmissionCommand {
       err().println("Gradebook: " + shown(reports.resolve(ReportDirectory.GRADEBOOK)));
       err().println("File to import: " + shown(reports.resolve(ReportDirectory.IMPORT)));
       err().println("Decisions: " + shown(reports.resolve(ReportDirectory.DECISIONS)));
+      grades.notices().forEach(err()::println);
+      grades.changes().forEach(change -> err().println("  " + change));
+      int changed = grades.changes().size();
+      err().println(changed + (changed == 1 ? " grade has changed." : " grades have changed."));
       grades.doubts().forEach(doubt -> err().println("  " + doubt.text()));
       err().println(Doubt.count(grades.doubts()) + ".");
     }
@@ -176,9 +181,6 @@ final class GradeCommand extends SubmissionCommand {
     try {
       Grading grading = grading(course, needsQuiz, runsCode ? checker() : null);
       CsvTable list = classList == null ? null : CsvTable.read(classList);
-      if (list != null) {
-        list.encodingQuestion().ifPresent(err()::println);
-      }
       return grading.grade(download, list, reports, progress);
     } catch (IllegalArgumentException ambiguous) {
       throw new ExitException(ExitCode.USAGE, ambiguous.getMessage());

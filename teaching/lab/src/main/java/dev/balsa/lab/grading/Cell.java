@@ -1,45 +1,52 @@
 package dev.balsa.lab.grading;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /**
  * What the record knows about a cell of the gradebook. Its components are a stored format.
  *
  * @param listed its content in the last class list
- * @param written what Balsa wrote to it and a later export may still bring, oldest first
+ * @param written what Balsa last computed and wrote
+ * @param author whose the listed content was
  */
-record Cell(String listed, List<String> written) {
-  static final Cell NEW = new Cell("", List.of(""));
+record Cell(String listed, String written, Author author) {
+  /** What Moodle and Blackboard export for a cell without a grade. */
+  private static final List<String> PLACEHOLDERS = List.of("-", "Needs Grading", "Needs Marking");
 
-  /** Returns what a person has entered in the list or in the last gradebook, or "". */
+  static final Cell NEW = new Cell("", "", Author.BALSA);
+
+  enum Author {
+    BALSA,
+    PERSON,
+    /** A person's, but the lecturer has decided that the result replaces it. */
+    OVERRULED
+  }
+
+  Cell {
+    listed = plain(listed);
+    written = plain(written);
+  }
+
+  /** Returns what the last run left in the gradebook. */
+  String shown() {
+    return author == Author.PERSON ? listed : written;
+  }
+
+  /** Returns what a person has entered in the list, or "" if the cell is Balsa's. */
   String entry(String inList, String inGradebook) {
-    if (!plain(inList).equals(listed)) {
-      if (!plain(inList).isEmpty() && !written.contains(plain(inList))) {
-        return inList;
-      }
-      if (plain(inGradebook).equals(listed)) {
-        return ""; // The entry came from the list, which no longer has it.
-      }
-    }
-    return List.of("", written.getLast()).contains(plain(inGradebook)) ? "" : inGradebook;
+    boolean isOwn =
+        List.of("", written).contains(plain(inList))
+            || (author == Author.BALSA && isUnchanged(inList, inGradebook));
+    return isOwn ? "" : inList;
   }
 
-  /** Once a list has a value of Balsa's, only a person can bring back an older one. */
-  Cell withListed(String content) {
-    int imported = plain(content).isEmpty() ? 0 : Math.max(0, written.indexOf(plain(content)));
-    return new Cell(plain(content), written.subList(imported, written.size()));
+  /** Returns whether the list has its last content, and nobody has typed that anew. */
+  boolean isUnchanged(String inList, String inGradebook) {
+    return plain(inList).equals(listed) && !plain(inGradebook).equals(listed);
   }
 
-  Cell withWritten(String content) {
-    List<String> all = new ArrayList<>(written);
-    all.remove(plain(content));
-    all.add(plain(content));
-    return new Cell(listed, all);
-  }
-
-  /** Moodle exports an empty cell as a dash. */
-  private static String plain(String content) {
-    return content.equals("-") ? "" : Points.normalized(content);
+  /** Returns a cell's content without a placeholder, and regardless of how it shows a number. */
+  static String plain(String content) {
+    return PLACEHOLDERS.contains(content) ? "" : Points.normalized(content);
   }
 }

@@ -49,6 +49,15 @@ final class ClassList {
       return (number + " " + name).strip();
     }
 
+    String numberOrName() {
+      return number.isEmpty() ? name : number;
+    }
+
+    /** Returns a line about this student that is safe to print on a terminal. */
+    String message(String text) {
+      return Printable.of(numberOrName() + ": " + text, Result.TEXT_LENGTH_MAX);
+    }
+
     /** Returns the student, without a number or name that no submission could have. */
     Student student(String section) {
       for (List<String> fields :
@@ -80,7 +89,7 @@ final class ClassList {
    * @param submitted shows which column has the numbers, unless one is headed by the course's term
    * @throws IllegalArgumentException if the list is ambiguous; the message says why
    */
-  ClassList(CsvTable table, List<Student> submitted, Course course) {
+  ClassList(CsvTable table, List<Result> submitted, Course course) {
     this.table = table;
     headings = Headings.find(table, course);
     numberColumn = headings.labeled() == NONE ? columnWith(submitted) : headings.labeled();
@@ -109,14 +118,17 @@ final class ClassList {
   /** Returns the rows below the headings, without repeated headings and Canvas's own rows. */
   private IntStream rows() {
     return IntStream.range(headings.row() + 1, table.rows().size())
-        .filter(row -> !table.rows().get(row).equals(headings.cells()))
+        .filter(row -> !table.rows().get(row).equals(table.rows().get(headings.row())))
         .filter(row -> !List.of("Points Possible", "Student, Test").contains(table.cell(row, 0)));
   }
 
   /** Returns the column in which most students' rows have the number that they submitted. */
-  private int columnWith(List<Student> submitted) {
+  private int columnWith(List<Result> submitted) {
     Map<String, List<Student>> byNumber =
-        submitted.stream().collect(Collectors.groupingBy(each -> key(each.srn())));
+        submitted.stream()
+            .map(Result::student)
+            .filter(each -> !each.equals(Student.NONE))
+            .collect(Collectors.groupingBy(each -> key(each.srn())));
     int best = headings.ids().isEmpty() ? NONE : headings.ids().getFirst();
     long bestCount = 0;
     for (int column :
@@ -248,30 +260,46 @@ final class ClassList {
         .collect(Collectors.toSet());
   }
 
-  private Set<Entry> named(String name) {
-    return byName.getOrDefault(Names.sorted(name), Set.of());
+  /** Returns the rows whose name {@linkplain Names#confirms confirms} a typed one. */
+  List<Entry> fitting(String typed) {
+    return sharingWords(typed).stream().filter(row -> Names.confirms(row.name, typed)).toList();
+  }
+
+  /** Returns the rows with a whole name, in the spelling of any platform. */
+  Set<Entry> named(String name) {
+    Set<Entry> joined = byName.getOrDefault(String.join("", Names.words(name)), Set.of());
+    return byName.getOrDefault(Names.sorted(name), joined);
+  }
+
+  /** Returns whether the list has the IDs by which a platform's downloads name their accounts. */
+  boolean hasIds(Uploader.Platform platform) {
+    return switch (platform) {
+      case NONE, BRIGHTSPACE -> false;
+      case CANVAS -> headings.canvasId() != NONE;
+      case MOODLE ->
+          idColumns.stream()
+              .anyMatch(id -> table.cell(entries.getFirst().row, id).startsWith("Participant "));
+      case BLACKBOARD -> headings.cells().contains("Username");
+      case GRADESCOPE -> headings.cells().contains("SID");
+    };
   }
 
   /** Returns the rows with an account's ID or, if the list lacks such IDs, its whole name. */
   Set<Entry> owners(Uploader account) {
-    Set<Entry> rows = new LinkedHashSet<>();
-    switch (account.platform()) {
-      case NONE, BRIGHTSPACE -> {}
-      case CANVAS -> {
-        if (headings.canvasId() != NONE) {
-          return byCanvasId.getOrDefault(key(account.id()), Set.of());
-        }
-      }
-      case BLACKBOARD -> {
-        return identified(account.id());
-      }
-      case MOODLE -> rows.addAll(identified("Participant " + account.id()));
-      case GRADESCOPE -> {
-        rows.addAll(identified(account.id()));
-        rows.addAll(identified(account.email()));
-      }
-    }
-    return rows.isEmpty() ? named(account.name()) : rows;
+    Set<Entry> rows =
+        switch (account.platform()) {
+          case NONE, BRIGHTSPACE -> Set.of();
+          case CANVAS -> byCanvasId.getOrDefault(key(account.id()), Set.of());
+          case MOODLE -> identified("Participant " + account.id());
+          case BLACKBOARD -> identified(account.id());
+          case GRADESCOPE ->
+              Stream.of(account.id(), account.email())
+                  .flatMap(id -> identified(id).stream())
+                  .collect(Collectors.toSet());
+        };
+    boolean usesName =
+        !hasIds(account.platform()) && account.platform() != Uploader.Platform.BLACKBOARD;
+    return rows.isEmpty() && usesName ? named(account.name()) : rows;
   }
 
   /** Returns the students whom the lecturer names, or none unless each of them is certain. */

@@ -8,88 +8,98 @@ import dev.balsa.lab.grading.Matching.Doubtful;
 import dev.balsa.lab.grading.Matching.Match;
 import dev.balsa.lab.submission.Course;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each upload to its students, by the lecturer's decision or else by the evidence, and asks
- * the lecturer about the rest.
+ * the lecturer about the rest, and about copied runs.
  */
 final class Credits {
+  /** Begins the ID of a line that asks about a copied run. */
+  private static final String COPY = "r";
+
+  /** What a student is credited with. */
+  static final class Credit {
+    /** The student's archives and other files. */
+    final List<Graded> uploads = new ArrayList<>();
+
+    /** The lines whose points and comments are the student's. */
+    final List<Line> lines = new ArrayList<>();
+
+    /** The undecided uploads for which the student is the likeliest. */
+    final List<String> suspected = new ArrayList<>();
+
+    /** The upload that counts, or null without an archive. */
+    @Nullable Graded counted;
+
+    boolean isCopyUndecided;
+  }
+
   private final ClassList list;
-  private final Ledger ledger;
   private final Decisions decisions;
   private final Matching matching;
-  private final Map<Entry, Graded> newest;
-  private final Map<String, List<Entry>> credited = new HashMap<>();
-  private final Map<Entry, List<Line>> lines = new HashMap<>();
-  private final Map<Entry, List<String>> suspected = new HashMap<>();
+  private final Map<Entry, Credit> credits = new HashMap<>();
+  private final IdentityHashMap<Upload, Line> lines = new IdentityHashMap<>();
+  private final Map<Long, List<Entry>> byStartId = new HashMap<>();
   private final List<String> setAside = new ArrayList<>();
-  private boolean hasUndecided;
+  private boolean withholdsZeros;
 
   Credits(ClassList list, Ledger ledger, Decisions decisions, Course course) {
     this.list = list;
-    this.ledger = ledger;
     this.decisions = decisions;
-    matching = new Matching(list, ledger.uploads(), course);
-    Map<String, Graded> archiveByAccount = new HashMap<>();
-    ledger.uploads().stream()
-        .filter(each -> each.isReadable() && !each.upload().uploader().equals(Uploader.NONE))
-        .forEach(each -> archiveByAccount.putIfAbsent(each.upload().uploader().key(), each));
-    Map<Entry, List<Graded>> uploads = new LinkedHashMap<>();
-    Set<Line> used = new HashSet<>();
-    for (Graded graded : ledger.uploads()) {
-      Line line = decisions.find(ledger.id(graded));
-      // A receipt or a screenshot goes where its account's archive goes.
-      Graded archive = archiveByAccount.getOrDefault(graded.upload().uploader().key(), graded);
-      boolean isAttachment = !graded.isReadable() && archive.isReadable() && !isDecided(line);
-      switch (match(isAttachment ? archive : graded)) {
-        case Certain(List<Entry> rows) when rows.isEmpty() -> setAside.add(graded.description());
-        case Certain(List<Entry> rows) -> {
-          credited.put(ledger.id(graded), rows);
-          rows.forEach(row -> add(uploads, row, graded));
-          if (line != null) {
-            used.add(line);
-            if (!list.resolve(line.get(Column.STUDENT)).equals(rows)) {
-              line.moveTo(ClassList.labels(rows));
+    matching = new Matching(list, ledger.uploads().values(), course, ledger.formerNames(list));
+    Set<Line> others = new HashSet<>(decisions.lines());
+    Map<Line, Graded> doubtful = new LinkedHashMap<>();
+    ledger
+        .uploads()
+        .forEach((id, graded) -> {
+          Line line = decisions.line(id, graded.description());
+          switch (match(graded, line)) {
+            case Certain(List<Entry> rows) when rows.isEmpty() ->
+                setAside.add(graded.description());
+            case Certain(List<Entry> rows) -> {
+              others.remove(line);
+              credit(graded, line, rows);
             }
-            rows.forEach(row -> add(lines, row, line));
+            case Doubtful(String reason) -> {
+              others.remove(line);
+              line.ask(reason);
+              doubtful.put(line, graded);
+            }
           }
-        }
-        case Doubtful _ when isAttachment -> {}
-        case Doubtful(String reason) -> used.add(ask(graded, reason));
-      }
-    }
-    decisions.lines().stream().filter(line -> !used.contains(line)).forEach(this::addToStudents);
-    newest = Roster.newestOfEach(uploads, course);
+        });
+    decisions.lines().stream().filter(others::contains).forEach(this::addToStudents);
+    list.entries().forEach(row -> count(row, course));
+    doubtful.forEach(this::suggest);
     list.entries().forEach(this::offerLine);
   }
 
-  private static <T> void add(Map<Entry, List<T>> map, Entry row, T value) {
-    map.computeIfAbsent(row, _ -> new ArrayList<>()).add(value);
+  Credit of(Entry row) {
+    return credits.computeIfAbsent(row, _ -> new Credit());
   }
 
-  private static boolean isDecided(@Nullable Line line) {
-    return line != null && !line.says("");
-  }
-
-  private Match match(Graded graded) {
-    Line line = decisions.find(ledger.id(graded));
-    if (line == null || line.says("")) {
-      Match match = graded.isPlatformIndex() ? new Certain(List.of()) : matching.of(graded);
-      if (line == null || !(match instanceof Certain(List<Entry> rows))) {
+  private Match match(Graded graded, Line line) {
+    if (line.says("")) {
+      Match match = matching.of(graded);
+      if (line.get(Column.STUDENT).isEmpty() || !(match instanceof Certain(List<Entry> rows))) {
         return match;
       }
-      // The evidence can change with the list, for example if a namesake drops the course.
+      // Someone has typed in this line, and it is unknown for whom that was meant.
       List<Entry> named = list.resolve(line.get(Column.STUDENT));
+      String found = rows.isEmpty() ? "nobody" : ClassList.labels(rows);
       return !named.isEmpty() && rows.containsAll(named)
           ? match
-          : new Doubtful("the evidence points to " + ClassList.labels(rows) + ", unlike this line");
+          : new Doubtful("the evidence points to " + found + ", unlike this line");
     }
     if (line.says("no")) {
       return new Certain(List.of());
@@ -97,71 +107,100 @@ final class Credits {
     String students = line.get(line.says("yes") ? Column.STUDENT : Column.DECISION);
     List<Entry> rows = list.resolve(students);
     return rows.isEmpty()
-        ? new Doubtful("'" + students + "' is not yes, no or a student's number")
+        ? new Doubtful("'" + students + "' is no student of the list; write a number, or no")
         : new Certain(rows);
   }
 
-  private Line ask(Graded graded, String reason) {
-    hasUndecided = true;
-    Line line =
-        decisions.line(
-            ledger.id(graded), ClassList.labels(matching.likeliest(graded)), graded.description());
-    line.ask(reason);
-    list.resolve(line.get(Column.STUDENT))
-        .forEach(row -> add(suspected, row, graded.description()));
-    return line;
+  private void credit(Graded graded, Line line, List<Entry> rows) {
+    if (!list.resolve(line.get(Column.STUDENT)).equals(rows)) {
+      line.show(ClassList.labels(rows));
+    }
+    lines.put(graded.upload(), line);
+    for (Entry row : rows) {
+      of(row).uploads.add(graded);
+      of(row).lines.add(line);
+      graded
+          .startIds()
+          .forEach(id -> byStartId.computeIfAbsent(id, _ -> new ArrayList<>()).add(row));
+    }
   }
 
-  /** Handles a line that credits no upload. */
+  /** Handles a line in which someone has typed, and which credits no upload. */
   private void addToStudents(Line line) {
-    if (!line.get(Column.UPLOAD).isEmpty()) {
+    if (!line.get(Column.UPLOAD).isEmpty() && !line.id().startsWith(COPY)) {
       if (line.hasPoints()) {
         line.ask("nobody gets these points, because this upload is set aside or not recorded");
       }
       return;
     }
     List<Entry> rows = list.resolve(line.get(Column.STUDENT));
-    rows.forEach(row -> add(lines, row, line));
+    rows.forEach(row -> of(row).lines.add(line));
     if (rows.isEmpty() && (line.hasPoints() || !line.get(Column.COMMENT).isEmpty())) {
-      hasUndecided |= line.hasPoints();
+      withholdsZeros |= line.hasPoints();
       line.ask("this is not one student of the list; write the number");
-    } else if (line.get(Column.ID).isEmpty() && !line.says("")) {
+    } else if (line.id().isEmpty() && !line.says("")) {
       line.ask("this line has no upload to decide; write the decision in the upload's line");
     }
   }
 
-  /** Makes sure that the lecturer finds a line for the student, and for the upload that counts. */
-  private void offerLine(Entry row) {
-    Graded graded = newest.get(row);
-    if (graded != null) {
-      List<Entry> rows = credited.getOrDefault(ledger.id(graded), List.of(row));
-      decisions.line(ledger.id(graded), ClassList.labels(rows), graded.upload().path());
-    } else if (row.isStudent() && !lines.containsKey(row) && !suspected.containsKey(row)) {
-      decisions.line("", row.label(), "");
+  /** Selects the upload that counts, and asks if another student has submitted its run. */
+  private void count(Entry row, Course course) {
+    Credit credit = of(row);
+    if (credit.uploads.stream().allMatch(Graded::isOtherFile)) {
+      return;
     }
+    Graded graded = Roster.select(credit.uploads, row.student(""), course);
+    Line own = Objects.requireNonNull(lines.get(graded.upload()));
+    own.offer();
+    String sharing =
+        graded.startIds().stream()
+            .flatMap(id -> byStartId.getOrDefault(id, List.of()).stream())
+            .distinct()
+            // A pair shares an upload, and so does a student with themselves.
+            .filter(other -> Collections.disjoint(of(other).uploads, credit.uploads))
+            .map(Entry::numberOrName)
+            .collect(Collectors.joining(" and "));
+    if (!sharing.isEmpty()) {
+      Line line = decisions.line(Ledger.id(COPY, row.key() + own.id()), graded.description());
+      String fault = Roster.SAME_RUN + sharing;
+      credit.isCopyUndecided =
+          line.askYesOrNo(
+              row, fault + ". Write yes to keep this student's points for the steps, or no");
+      graded =
+          line.says("no") ? graded.with(graded.result().withFault(fault)) : graded.withNote(fault);
+    }
+    credit.counted = graded;
   }
 
-  /** Returns the upload that counts for a student, or null. */
-  @Nullable Graded upload(Entry row) {
-    return newest.get(row);
+  private void suggest(Line line, Graded graded) {
+    withholdsZeros |= !line.says("") || !matching.fitsNoRow(graded);
+    List<Entry> likeliest = matching.likeliest(graded);
+    // A typed yes must never confirm a student whom the lecturer has not seen in the line.
+    if (!line.isTyped() && likeliest.stream().allMatch(row -> of(row).counted == null)) {
+      line.show(ClassList.labels(likeliest));
+    }
+    list.resolve(line.get(Column.STUDENT))
+        .forEach(row -> of(row).suspected.add(graded.description()));
   }
 
-  /** Returns the lines whose points and comments are a student's. */
-  List<Line> lines(Entry row) {
-    return lines.getOrDefault(row, List.of());
-  }
-
-  /** Returns the undecided uploads for which a student is the likeliest. */
-  List<String> suspected(Entry row) {
-    return suspected.getOrDefault(row, List.of());
+  /** Makes sure that the lecturer finds a line for a student without an archive. */
+  private void offerLine(Entry row) {
+    Credit credit = of(row);
+    boolean hasLine = credit.counted != null || credit.lines.stream().anyMatch(Line::isTyped);
+    if (row.isStudent() && !hasLine && credit.suspected.isEmpty()) {
+      Line line = decisions.line("", "");
+      line.show(row.label());
+      line.offer();
+    }
   }
 
   /** Returns the uploads that are nobody's. */
   List<String> setAside() {
-    return setAside;
+    return setAside.stream().sorted().toList();
   }
 
-  boolean hasUndecided() {
-    return hasUndecided;
+  /** Returns whether something undecided may belong to a student without an archive. */
+  boolean withholdsZeros() {
+    return withholdsZeros;
   }
 }

@@ -1,20 +1,16 @@
 package dev.balsa.lab.grading;
 
 import dev.balsa.lab.submission.Printable;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,22 +18,19 @@ import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
 import org.apache.commons.io.function.Uncheck;
-import org.mozilla.universalchardet.UniversalDetector;
+import org.mozilla.universalchardet.ReaderFactory;
 
 /**
  * A table as a spreadsheet or a course platform exports it.
  *
  * @param separator a comma, a semicolon or a tab
  * @param rows all rows, including blank ones; their lengths may differ
- * @param isWindows1252 whether the file was read in that encoding, which others resemble
  */
-public record CsvTable(Path file, char separator, List<List<String>> rows, boolean isWindows1252) {
+public record CsvTable(Path file, char separator, List<List<String>> rows) {
   private static final int FILE_BYTES_MAX = 16 << 20;
-  private static final String EXCEL = "WINDOWS-1252";
 
-  /** A short list in Windows-1252 can look like one in another encoding, so those are refused. */
-  private static final List<String> ENCODINGS =
-      List.of("US-ASCII", "UTF-8", "UTF-16LE", "UTF-16BE", EXCEL);
+  /** Excel's default for Western European languages. */
+  private static final Charset EXCEL = Charset.forName("windows-1252");
 
   /** A spreadsheet that expects another separator starts a cell at each of these characters. */
   private static final Pattern FORMULA = Pattern.compile("(^|[,;\\t\\r\\n])(?=[ \"]*[=+@-])");
@@ -45,13 +38,6 @@ public record CsvTable(Path file, char separator, List<List<String>> rows, boole
   private static final Pattern MARKED_FORMULA =
       Pattern.compile("(^|[,;\\t\\r\\n])'(?=[ \"]*[=+@-])");
   private static final Pattern NUMBER_OR_DASH = Pattern.compile("[+-]?\\d+(?:[.,]\\d+)?|-");
-
-  private static final Pattern WORD = Pattern.compile("[^\\s,]+");
-
-  /** Creates a table whose letters are certain. */
-  CsvTable(Path file, char separator, List<List<String>> rows) {
-    this(file, separator, rows, /* isWindows1252= */ false);
-  }
 
   /**
    * Reads a workbook, or a text with the separator that gives most rows the same number of cells.
@@ -69,12 +55,11 @@ public record CsvTable(Path file, char separator, List<List<String>> rows, boole
     if (file.toString().matches("(?i).*\\.xls[xm]")) {
       return new CsvTable(file, ',', Workbook.rows(file));
     }
-    byte[] content = Files.readAllBytes(file);
-    String encoding =
-        Objects.requireNonNullElse(
-            UniversalDetector.detectCharset(new ByteArrayInputStream(content)), EXCEL);
-    // Excel's hint is no row, and makes Excel ignore the byte order mark of the output.
-    String text = decode(file, content, encoding).replaceFirst("^\uFEFF?(?:\"?sep=.\"?\\R)?", "");
+    String text;
+    try (Reader reader = ReaderFactory.createBufferedReader(Files.readAllBytes(file), EXCEL)) {
+      // Excel's hint is no row, and makes Excel ignore the byte order mark of the output.
+      text = reader.readAllAsString().replaceFirst("^\"?sep=.\"?\\R", "");
+    }
     List<Character> best =
         Stream.of(',', ';', '\t')
             .sorted(Comparator.comparingLong(each -> -fit(text, each)))
@@ -86,8 +71,8 @@ public record CsvTable(Path file, char separator, List<List<String>> rows, boole
               .formatted(file, best.getFirst(), best.get(1)));
     }
     try {
-      List<List<String>> rows = parse(text, best.getFirst(), /* isLenient= */ false);
-      return new CsvTable(file, best.getFirst(), rows, encoding.equals(EXCEL));
+      return new CsvTable(
+          file, best.getFirst(), parse(text, best.getFirst(), /* isLenient= */ false));
     } catch (UncheckedIOException malformed) {
       throw new IllegalArgumentException(
           file
@@ -95,40 +80,6 @@ public record CsvTable(Path file, char separator, List<List<String>> rows, boole
               + Objects.requireNonNull(malformed.getCause()).getMessage(),
           malformed);
     }
-  }
-
-  private static String decode(Path file, byte[] content, String encoding) {
-    String text =
-        ENCODINGS.contains(encoding) ? new String(content, Charset.forName(encoding)) : null;
-    if (text == null || text.contains("\uFFFD") || text.contains("\0")) {
-      throw new IllegalArgumentException(
-          file + " has an unclear encoding. Save it as \"CSV UTF-8\", or as .xlsx.");
-    }
-    return text;
-  }
-
-  /**
-   * Returns a request to check the words that another encoding would spell differently, unless the
-   * file's encoding is certain. It shows a word for each such letter, safe to print on a terminal.
-   */
-  public Optional<String> encodingQuestion() {
-    if (!isWindows1252) {
-      return Optional.empty();
-    }
-    Set<Integer> shown = new HashSet<>();
-    List<String> words =
-        rows.stream()
-            .flatMap(List::stream)
-            .flatMap(cell -> WORD.matcher(cell).results().map(MatchResult::group))
-            .filter(word -> shown.addAll(word.chars().filter(each -> each > 127).boxed().toList()))
-            .map(word -> Printable.of(word, Result.TEXT_LENGTH_MAX))
-            .toList();
-    return words.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            ("%s is not in UTF-8, and was read as Windows-1252. Are these words right: %s? If not,"
-                    + " save the list as \"CSV UTF-8\", and grade again.")
-                .formatted(file, String.join(", ", words)));
   }
 
   /** Returns the error for a row, which is counted from 0. */

@@ -11,16 +11,23 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The table in which the lecturer decides doubts and adjusts points. Grading adds lines to it and
- * updates their students and reasons, but removes nothing that a person may have typed. Not
- * thread-safe.
+ * The table in which the lecturer decides doubts and adjusts points. It keeps the lines in which
+ * someone has typed. Each run writes all others anew, so that no suggestion outlives its evidence.
+ * Not thread-safe.
  */
 final class Decisions {
   /** Marks a reason as an open doubt, and as a text that no person has typed. */
   private static final String OPEN = "open: ";
+
+  /** Separates a line's ID from a checksum, which shows whether its student was typed. */
+  private static final String SEAL = "-";
+
+  private static final Comparator<Line> ORDER =
+      Comparator.comparing((Line each) -> each.doubt.isEmpty())
+          .thenComparing(each -> each.get(Column.STUDENT))
+          .thenComparing(Line::id);
 
   enum Column {
     STUDENT,
@@ -42,6 +49,8 @@ final class Decisions {
   final class Line {
     private final int row;
     private final List<String> cells;
+    private final boolean isTyped;
+    private boolean isOffered;
     private String doubt = "";
 
     private Line(int row, List<String> cells) {
@@ -50,6 +59,28 @@ final class Decisions {
       while (this.cells.size() < headings.size()) {
         this.cells.add("");
       }
+      List<Column> own = new ArrayList<>(List.of(Column.STUDENT, Column.UPLOAD, Column.ID));
+      if (get(Column.REASON).startsWith(OPEN)) {
+        own.add(Column.REASON);
+      }
+      String id = get(Column.ID);
+      isTyped =
+          cells.stream().filter(cell -> !CsvTable.plain(cell).isEmpty()).count()
+                  > own.stream().filter(column -> !get(column).isEmpty()).count()
+              || (id.contains(SEAL) && !id.equals(sealed()))
+              || (id.isEmpty() && !get(Column.UPLOAD).isEmpty());
+    }
+
+    String id() {
+      return get(Column.ID).split(SEAL, 2)[0];
+    }
+
+    private String sealed() {
+      return id() + Ledger.id(SEAL, get(Column.STUDENT) + get(Column.UPLOAD)).substring(0, 7);
+    }
+
+    boolean isTyped() {
+      return isTyped;
     }
 
     String get(Column column) {
@@ -69,8 +100,8 @@ final class Decisions {
     }
 
     /** Shows the students who get this line's upload. A person may have typed the former ones. */
-    void moveTo(String students) {
-      if (!get(Column.STUDENT).isEmpty()) {
+    void show(String students) {
+      if (!List.of("", students).contains(get(Column.STUDENT))) {
         set(
             Column.UPLOAD,
             get(Column.UPLOAD) + " [was in the line of " + get(Column.STUDENT) + "]");
@@ -81,6 +112,22 @@ final class Decisions {
     /** Makes this line an open doubt. */
     void ask(String reason) {
       doubt = Printable.of(reason, Result.TEXT_LENGTH_MAX);
+      offer();
+    }
+
+    /** Asks about a student unless this line has the answer, and returns whether it asked. */
+    boolean askYesOrNo(ClassList.Entry student, String question) {
+      if (says("yes") || says("no")) {
+        return false;
+      }
+      show(student.label());
+      ask(question);
+      return true;
+    }
+
+    /** Puts this line in the table, even if nobody has typed in it. */
+    void offer() {
+      isOffered = true;
     }
   }
 
@@ -114,8 +161,10 @@ final class Decisions {
     }
     for (int row = 1; row < table.rows().size(); row++) {
       Line line = new Line(row, table.rows().get(row));
-      String id = line.get(Column.ID);
-      Line earlier = id.isEmpty() ? null : byId.put(id, line);
+      if (!line.isTyped) {
+        continue;
+      }
+      Line earlier = line.id().isEmpty() ? null : byId.put(line.id(), line);
       if (earlier != null) {
         throw table.invalid(
             row,
@@ -130,20 +179,14 @@ final class Decisions {
     return List.copyOf(lines);
   }
 
-  @Nullable Line find(String id) {
-    return byId.get(id);
-  }
-
-  /** Returns the line with an ID, which is added if there is none or if the ID is empty. */
-  Line line(String id, String student, String upload) {
-    Line line = id.isEmpty() ? null : byId.get(id);
+  /** Returns the typed line with an ID, or else a new one without a student. */
+  Line line(String id, String upload) {
+    Line line = byId.get(id);
     if (line == null) {
-      line = new Line(lines.size() + 1, List.of());
+      line = new Line(0, List.of());
       line.set(Column.ID, id);
-      line.set(Column.STUDENT, student);
       line.set(Column.UPLOAD, upload);
       lines.add(line);
-      byId.put(id, line);
     }
     return line;
   }
@@ -173,23 +216,23 @@ final class Decisions {
   }
 
   /** Returns the open doubts. */
-  List<Doubt> doubts(Map<String, String> reportsById) {
-    return lines.stream()
-        .filter(line -> !line.doubt.isEmpty())
-        .map(line ->
-            new Doubt(
-                line.get(Column.STUDENT),
-                line.get(Column.UPLOAD),
-                line.doubt,
-                reportsById.getOrDefault(line.get(Column.ID), "")))
-        .toList();
+  List<Doubt> doubts(Ledger ledger) throws IOException {
+    List<Doubt> doubts = new ArrayList<>();
+    for (Line line : lines.stream().filter(each -> !each.doubt.isEmpty()).sorted(ORDER).toList()) {
+      String report = ledger.report(line.id());
+      doubts.add(new Doubt(line.get(Column.STUDENT), line.get(Column.UPLOAD), line.doubt, report));
+    }
+    return doubts;
   }
 
   /** Returns the table with the open doubts at the top. */
   String csv() throws IOException {
     List<List<String>> rows = new ArrayList<>(List.of(headings));
     for (Line line :
-        lines.stream().sorted(Comparator.comparing(each -> each.doubt.isEmpty())).toList()) {
+        lines.stream().filter(each -> each.isTyped || each.isOffered).sorted(ORDER).toList()) {
+      if (!line.isTyped && !line.id().isEmpty()) {
+        line.set(Column.ID, line.sealed());
+      }
       String reason = line.get(Column.REASON);
       if (reason.isEmpty() || reason.startsWith(OPEN)) {
         line.set(Column.REASON, line.doubt.isEmpty() ? "" : OPEN + line.doubt);

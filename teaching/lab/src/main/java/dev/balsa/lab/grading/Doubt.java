@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * A question that the lecturer has yet to decide. Its strings are safe to print on a terminal.
  *
- * @param student the likeliest student, or ""
+ * @param student the student whom "yes" concerns, or ""
  * @param upload the upload in question, or ""
  * @param report the path of that upload's report within the report directory, or ""
  */
@@ -23,8 +23,7 @@ public record Doubt(String student, String upload, String reason, String report)
 
   /** Returns the doubt as one line. */
   public String text() {
-    return upload.isEmpty()
-        ? student + ": " + reason
-        : upload + ": " + reason + (student.isEmpty() ? "" : ". Likeliest: " + student);
+    String whose = student.isEmpty() ? "" : " [" + student + "]";
+    return (upload.isEmpty() ? student : upload + whose) + ": " + reason;
   }
 }

@@ -15,13 +15,19 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.commons.csv.CSVFormat;
-import org.jspecify.annotations.Nullable;
 
 /** A class list with this assignment's columns for the points and the feedback. Not thread-safe. */
 final class GradeSheet {
   /** Canvas's totals of an assignment group, and anyone's feedback, take no points. */
   private static final Pattern NO_POINTS =
       Pattern.compile("(?is).*(?:(?:Current|Final) (?:Score|Points|Grade)|feedback).*");
+
+  /** The maximum in a heading of Blackboard or Brightspace. */
+  private static final Pattern MAXIMUM = Pattern.compile("(?:Total Pts:|MaxPoints:)\\D*([\\d.,]+)");
+
+  /** Moodle reads these times to notice grades that have changed since the export. */
+  private static final List<String> MOODLE_TIMES =
+      List.of("Last downloaded from this course", "Last modified (grade)");
 
   /** The two cells of a student. */
   record Grade(String points, String feedback) {
@@ -33,6 +39,7 @@ final class GradeSheet {
   private final Headings headings;
   private final int points;
   private final int feedback;
+  private final int moodleFeedback;
   private final Map<String, Grade> grades = new HashMap<>();
 
   /**
@@ -46,7 +53,10 @@ final class GradeSheet {
     headings = list.headings();
     points = pointsColumn();
     String heading = "(?iu)" + Pattern.quote(course.pointsLabel()) + " feedback(?: Text Grade.*)?";
-    feedback = columns(each -> each.matches(heading)).stream().findFirst().orElse(NONE);
+    String besidePoints = pointsHeading().replaceFirst("(?: \\([^(]*\\))?$", " (Feedback)");
+    moodleFeedback =
+        first(each -> each.equals(besidePoints) || each.equals("Feedback comments"), NONE);
+    feedback = first(each -> each.matches(heading), moodleFeedback);
     CsvTable table = list.table();
     for (Entry each : list.entries()) {
       set(each, new Grade(table.cell(each.row(), points), table.cell(each.row(), feedback)));
@@ -60,7 +70,11 @@ final class GradeSheet {
         .toList();
   }
 
-  /** Accepts only what Canvas, Moodle, Blackboard and Brightspace add to an assignment's name. */
+  private int first(Predicate<String> heading, int otherwise) {
+    return columns(heading).stream().findFirst().orElse(otherwise);
+  }
+
+  /** Accepts only what the platforms add to an assignment's name, or write in its place. */
   private int pointsColumn() {
     String label = course.pointsLabel();
     String heading =
@@ -74,7 +88,12 @@ final class GradeSheet {
                     && !NO_POINTS.matcher(each).matches())
             : exact;
     if (exact.size() == 1 || possible.isEmpty()) {
-      return exact.isEmpty() ? NONE : exact.getFirst();
+      // Moodle's grading worksheet and Gradescope's scores are those of a single assignment.
+      String single =
+          headings.cells().contains("Maximum Grade")
+              ? "Grade"
+              : headings.cells().contains("Max Points") ? "Total Score" : label;
+      return exact.isEmpty() ? headings.cells().indexOf(single) : exact.getFirst();
     }
     List<String> names = possible.stream().map(headings.cells()::get).toList();
     throw list.table()
@@ -86,17 +105,33 @@ final class GradeSheet {
                     String.join("' or '", names), exact.isEmpty() ? " or a new column" : ""));
   }
 
-  /** Returns the cells of a student, who may be from another copy of the list, or null. */
-  @Nullable Grade get(Entry student) {
-    return grades.get(student.key());
+  boolean has(Entry student) {
+    return grades.containsKey(student.key());
+  }
+
+  /** Returns the cells of a student, who may be from another copy of the list. */
+  Grade get(Entry student) {
+    return grades.getOrDefault(student.key(), Grade.EMPTY);
   }
 
   void set(Entry student, Grade grade) {
     grades.put(student.key(), grade);
   }
 
-  private Grade grade(Entry student) {
-    return grades.getOrDefault(student.key(), Grade.EMPTY);
+  /** Returns the most points that the list allows, or else that the profile gives. */
+  String maximum(Entry student) {
+    CsvTable table = list.table();
+    return Stream.of(
+            MAXIMUM.matcher(pointsHeading()).results().map(found -> found.group(1)),
+            IntStream.rangeClosed(headings.row() + 1, headings.row() + 2)
+                .filter(row -> row < table.rows().size())
+                .filter(row -> table.cell(row, 0).equals("Points Possible"))
+                .mapToObj(row -> table.cell(row, points)),
+            columns(List.of("Maximum Grade", "Max Points")::contains).stream()
+                .map(column -> table.cell(student.row(), column)))
+        .flatMap(cells -> cells.filter(Points::isNumber).map(Points::normalized))
+        .findFirst()
+        .orElse(Points.possible(course));
   }
 
   /** Returns points with the decimal separator that a spreadsheet expects in this table. */
@@ -123,8 +158,8 @@ final class GradeSheet {
     int feedbackAt =
         feedback == NONE ? addColumn(rows, course.pointsLabel() + " feedback") : feedback;
     for (Entry each : list.entries()) {
-      rows.get(each.row()).set(pointsAt, grade(each).points);
-      rows.get(each.row()).set(feedbackAt, grade(each).feedback);
+      rows.get(each.row()).set(pointsAt, get(each).points);
+      rows.get(each.row()).set(feedbackAt, get(each).feedback);
     }
     return new CsvTable(list.table().file(), list.table().separator(), rows).text();
   }
@@ -146,12 +181,13 @@ final class GradeSheet {
         list.entries().stream()
             .filter(each -> !each.number().isEmpty() || list.idColumns().isEmpty())
             .filter(each ->
-                Points.isNumber(grade(each).points)
-                    || (isCanvas && grade(each).points.equalsIgnoreCase("EX")))
+                Points.isNumber(get(each).points)
+                    || (isCanvas && get(each).points.equalsIgnoreCase("EX")))
             .toList();
     List<Integer> columns = identifyingColumns(graded);
     List<List<String>> rows = new ArrayList<>();
-    rows.add(importRow(headings.row(), columns, pointsHeading(), "End-of-Line Indicator"));
+    Grade titles = new Grade(pointsHeading(), list.table().cell(headings.row(), feedback));
+    rows.add(importRow(headings.row(), columns, titles, "End-of-Line Indicator"));
     // For an assignment that exists, Canvas would change the maximum to the one in this row.
     if (isCanvas && !isKnownToCanvas()) {
       List<String> maximum = new ArrayList<>(Collections.nCopies(columns.size(), ""));
@@ -160,7 +196,8 @@ final class GradeSheet {
       rows.add(maximum);
     }
     for (Entry each : graded) {
-      rows.add(importRow(each.row(), columns, grade(each).points.replace(',', '.'), "#"));
+      Grade grade = new Grade(get(each).points.replace(',', '.'), get(each).feedback);
+      rows.add(importRow(each.row(), columns, grade, "#"));
     }
     StringBuilder out = new StringBuilder();
     for (List<String> row : rows) {
@@ -189,10 +226,14 @@ final class GradeSheet {
     return Stream.concat(ids, headings.names().stream()).distinct().sorted().toList();
   }
 
-  private List<String> importRow(int row, List<Integer> columns, String last, String endMark) {
+  private List<String> importRow(int row, List<Integer> columns, Grade grade, String endMark) {
     List<String> cells = new ArrayList<>();
     columns.forEach(column -> cells.add(list.table().cell(row, column)));
-    cells.add(last);
+    cells.add(grade.points);
+    if (feedback != NONE && feedback == moodleFeedback) {
+      cells.add(grade.feedback);
+    }
+    columns(MOODLE_TIMES::contains).forEach(column -> cells.add(list.table().cell(row, column)));
     if (headings.brightspaceEnd() != NONE) {
       cells.add(endMark);
     }

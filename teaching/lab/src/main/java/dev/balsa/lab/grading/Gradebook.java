@@ -1,6 +1,8 @@
 package dev.balsa.lab.grading;
 
+import dev.balsa.lab.grading.Cell.Author;
 import dev.balsa.lab.grading.ClassList.Entry;
+import dev.balsa.lab.grading.Credits.Credit;
 import dev.balsa.lab.grading.Decisions.Column;
 import dev.balsa.lab.grading.Decisions.Line;
 import dev.balsa.lab.grading.GradeSheet.Grade;
@@ -13,13 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Fills in a class list from all uploads so far and the lecturer's decisions. A cell is Balsa's if
- * it is empty or holds what Balsa last wrote; any other changes only with the lecturer's consent.
+ * Fills in a class list from all uploads so far and the lecturer's decisions. A cell that is not
+ * {@linkplain Cell#entry Balsa's} changes only with consent.
  */
 final class Gradebook {
   private static final String ABSENT = "nothing was handed in";
@@ -31,108 +32,134 @@ final class Gradebook {
   /** A student's row, before its files are written. */
   private record Outcome(Graded graded, String points, Standing standing, boolean replacesFiles) {}
 
+  /**
+   * What the uploads and the decisions give a student.
+   *
+   * @param points "" for none
+   * @param isOpen whether the points wait for the decision of a doubt
+   */
+  private record Verdict(String points, String reason, boolean isOpen) {}
+
+  private final Course course;
   private final ReportDirectory directory;
   private final Ledger ledger;
   private final GradeSheet sheet;
-  private final GradeSheet previous;
   private final boolean isListTheGradebook;
   private final Decisions decisions;
   private final Credits credits;
+  private final LastGradebook previous;
   private final List<Outcome> outcomes = new ArrayList<>();
+  private final List<String> notices = new ArrayList<>();
 
   /**
    * Computes the gradebook, and writes nothing.
    *
    * @param graded the uploads of this run
-   * @throws IllegalArgumentException if a table is ambiguous; the message says why
+   * @throws IllegalArgumentException if a table is ambiguous, an entry would be lost, or the record
+   *     does not fit the profile; the message says why
    */
   Gradebook(CsvTable table, List<Graded> graded, Course course, ReportDirectory directory)
       throws IOException {
+    this.course = course;
     this.directory = directory;
     ledger = new Ledger(directory.path(), course, graded);
-    List<Student> submitted =
-        ledger.uploads().stream()
-            .filter(Graded::isReadable)
-            .map(each -> each.result().student())
-            .toList();
-    ClassList list = new ClassList(table, submitted, course);
+    List<Result> results = ledger.uploads().values().stream().map(Graded::result).toList();
+    ClassList list = new ClassList(table, results, course);
     sheet = new GradeSheet(list, course);
     Path last = directory.path().resolve(ReportDirectory.GRADEBOOK);
-    CsvTable book = Files.notExists(last) ? table : CsvTable.read(last);
-    previous = new GradeSheet(new ClassList(book, submitted, course), course);
-    isListTheGradebook = Files.exists(last) && book.rows().equals(table.rows());
+    isListTheGradebook = Files.exists(last) && Files.isSameFile(last, table.file());
+    previous = new LastGradebook(ledger, isListTheGradebook);
+    if (!Files.notExists(last)) {
+      // The results and the profile decide which columns count, so read it as it was written.
+      List<Result> earlier = ledger.isNew() ? results : ledger.earlierResults();
+      previous.read(new ClassList(CsvTable.read(last), earlier, ledger.earlierCourse()), sheet);
+    }
     decisions =
         new Decisions(directory.path().resolve(ReportDirectory.DECISIONS), table.separator());
     credits = new Credits(list, ledger, decisions, course);
     list.entries().forEach(this::fill);
   }
 
-  /** Returns the points that the uploads and the decisions give, or "" for a row that gets none. */
-  private String result(Entry row) {
-    Graded graded = credits.upload(row);
-    String points = decisions.number(credits.lines(row), Column.POINTS);
-    String extra = decisions.number(credits.lines(row), Column.EXTRA_POINTS);
-    if (points.isEmpty() && graded != null) {
-      points = ledger.points(graded);
-    } else if (points.isEmpty() && (row.isStudent() || !extra.isEmpty())) {
+  private Verdict verdict(Entry row, Credit credit) {
+    Graded graded = credit.counted;
+    String points = decisions.number(credit.lines, Column.POINTS);
+    String extra = decisions.number(credit.lines, Column.EXTRA_POINTS);
+    String reason = ReportDirectory.DECISIONS + " gives " + points;
+    if (points.isEmpty() && credit.isCopyUndecided) {
+      return new Verdict(ledger.cells(row).points().written(), "a copied run is undecided", true);
+    } else if (points.isEmpty() && graded != null) {
+      Result result = graded.result();
+      points = Points.of(result, course).total(result);
+      reason = graded.upload().path() + " earns " + points;
+      reason += result.passed() ? "" : " (" + result.fault() + ")";
+    } else if (points.isEmpty()) {
+      reason = "no archive counts for this student";
+      if (credits.withholdsZeros() || (!row.isStudent() && extra.isEmpty())) {
+        return new Verdict("", reason + " so far", true);
+      }
       points = "0";
     }
-    return points.isEmpty() ? "" : Points.sum(points, extra.isEmpty() ? "0" : extra);
+    return extra.isEmpty()
+        ? new Verdict(Points.normalized(points), reason, false)
+        : new Verdict(Points.sum(points, extra), reason + ", plus " + extra + " extra", false);
   }
 
   private void fill(Entry row) {
+    Credit credit = credits.of(row);
     Cells cells = ledger.cells(row);
-    Grade listed =
-        isListTheGradebook
-            ? new Grade(cells.points().listed(), cells.feedback().listed())
-            : Objects.requireNonNull(sheet.get(row));
-    Grade last = Objects.requireNonNullElse(previous.get(row), listed);
+    Cell cell = cells.points();
+    Grade listed = sheet.get(row);
+    Grade last = previous.get(row);
+    String entry = cell.entry(listed.points(), last.points());
     String remark = cells.feedback().entry(listed.feedback(), last.feedback());
-    String entry = cells.points().entry(listed.points(), last.points());
+    Verdict verdict = verdict(row, credit);
+
+    boolean hasUpload = credit.counted != null;
+    boolean hasEvidence = hasUpload || credit.lines.stream().anyMatch(Line::hasPoints);
     // A run that this directory has no record of shows in its remarks and its reports.
-    entry = remark.equals(ABSENT) && Points.areEqual(entry, "0") ? "" : entry;
     boolean hadUpload =
         remark.equals(IN_DOUBT) || (!cells.hasUpload() && directory.hasReport(row.student("")));
-
-    boolean hasUpload = credits.upload(row) != null;
-    boolean hasEvidence = hasUpload || credits.lines(row).stream().anyMatch(Line::hasPoints);
-    boolean isOpen =
-        !hasUpload
-            && credits.hasUndecided()
-            && decisions.number(credits.lines(row), Column.POINTS).isEmpty();
-    String result = result(row);
-    boolean isProtected = !entry.isEmpty() || (hadUpload && !hasEvidence);
-    boolean isDoubt =
+    boolean conflicts =
         entry.isEmpty()
-            ? isProtected && !isOpen
-            : !Points.areEqual(entry, result) && (hasEvidence || Points.isNumber(entry));
-    boolean hasConsent = isDoubt && !result.isEmpty() && consents(row, entry, result, hasEvidence);
-    boolean writes = !isProtected || hasConsent;
-    String points = !writes ? entry : isOpen ? "" : result;
+            ? hadUpload && !hasEvidence
+            : !Points.areEqual(entry, verdict.points) && (hasEvidence || Points.isNumber(entry));
+    boolean endsConsent =
+        cell.author() == Author.OVERRULED && !cell.isUnchanged(listed.points(), last.points());
+    int replaced = cells.replaced() + (endsConsent ? 1 : 0);
+    boolean hasConsent = conflicts && consents(row, entry, verdict, replaced);
+    boolean writes = conflicts ? hasConsent : entry.isEmpty();
+    String points = writes ? verdict.points : entry;
+    boolean isErased = cell.author() == Author.PERSON && entry.isEmpty();
+    String reason = (isErased ? "the list no longer has the entry, and " : "") + verdict.reason;
+    reason = (ledger.hasNewProfile() ? "the profile has changed, and " : "") + reason;
+    previous.noteChange(row, points, writes ? reason : "the list has this entry");
+    noteOddities(row, credit, points);
 
-    Standing standing = Standing.GRADED;
-    if (!hasUpload && (points.isEmpty() || !writes || hasEvidence)) {
-      standing = points.isEmpty() ? Standing.OPEN : Standing.ENTERED;
-    }
-    Graded graded = graded(row, standing, hadUpload);
+    boolean isResult = Points.areEqual(points, verdict.points);
+    Standing standing =
+        hasUpload || (isResult && !hasEvidence) ? Standing.GRADED : Standing.ENTERED;
+    standing = points.isEmpty() || credit.isCopyUndecided ? Standing.OPEN : standing;
+    Graded graded = graded(row, credit, standing, hadUpload);
     boolean writesRemark =
         List.of("", ABSENT, WAITING).contains(remark) || (remark.equals(IN_DOUBT) && writes);
-    remark = writesRemark ? feedback(row, graded, standing) : remark;
-    sheet.set(row, new Grade(writes ? sheet.localized(points) : points, remark));
-    Cell pointsCell = cells.points().withListed(listed.points());
-    Cell remarkCell = cells.feedback().withListed(listed.feedback());
+    boolean keepsRemark = !writesRemark || (hasUpload && verdict.isOpen);
+    String feedback = keepsRemark ? cells.feedback().written() : feedback(row, graded, standing);
+    sheet.set(
+        row,
+        new Grade(writes ? sheet.localized(points) : points, writesRemark ? feedback : remark));
+    Author author = entry.isEmpty() ? Author.BALSA : hasConsent ? Author.OVERRULED : Author.PERSON;
     ledger.put(
         row,
         new Cells(
-            writes ? pointsCell.withWritten(points) : pointsCell,
-            writesRemark ? remarkCell.withWritten(remark) : remarkCell,
-            cells.replaced() + (hasConsent ? 1 : 0),
+            row.name(),
+            new Cell(listed.points(), writes ? points : cell.written(), author),
+            new Cell(listed.feedback(), feedback, writesRemark ? Author.BALSA : Author.PERSON),
+            replaced,
             hasUpload));
-    if (hasUpload && !Points.areEqual(points, result)) {
-      graded = graded.withNote("the gradebook keeps " + points + "; the result is " + result);
-    }
-    for (String comment : comments(row).toList()) {
-      graded = graded.withNote("comment: " + comment);
+
+    if (hasUpload && !verdict.isOpen && !isResult) {
+      graded =
+          graded.withNote("the gradebook keeps " + points + "; the result is " + verdict.points);
     }
     if (row.isStudent() || hasEvidence) {
       boolean replacesFiles = hasUpload || cells.hasUpload() || hasConsent;
@@ -141,33 +168,44 @@ final class Gradebook {
   }
 
   /** Returns whether the lecturer lets this result replace this entry, and asks if that is open. */
-  private boolean consents(Entry row, String entry, String result, boolean hasEvidence) {
-    String question = row.key() + "\n" + Points.normalized(entry) + "\n" + result;
-    String id = Ledger.id("c", question + "\n" + ledger.cells(row).replaced());
-    Line line = decisions.line(id, row.label(), "");
-    if (!line.says("yes") && !line.says("no")) {
-      line.ask(
-          "%s, but the result is %s%s. Write yes to take the result, or no to keep the cell"
+  private boolean consents(Entry row, String entry, Verdict verdict, int replaced) {
+    String question = row.key() + "\n" + Points.normalized(entry) + "\n" + verdict.points;
+    Line line = decisions.line(Ledger.id("c", question + "\n" + replaced), "");
+    if (!verdict.isOpen) {
+      line.askYesOrNo(
+          row,
+          "%s, but the result is %s, because %s. Write yes to take the result, or no to keep the cell"
               .formatted(
                   entry.isEmpty() ? "an earlier run had an upload" : "the gradebook has " + entry,
-                  result,
-                  hasEvidence ? "" : " unless you grade a download with this student's upload"));
+                  verdict.points,
+                  verdict.reason));
     }
     return line.says("yes");
   }
 
+  private void noteOddities(Entry row, Credit credit, String points) {
+    String maximum = sheet.maximum(row);
+    if (Points.isNumber(points) && !Points.isWithin(points, maximum)) {
+      notices.add(row.message("the total " + points + " is outside 0 to " + maximum));
+    }
+    for (Graded file : credit.counted == null ? credit.uploads : List.<Graded>of()) {
+      notices.add(row.message("no archive, but " + file.description()));
+    }
+  }
+
   /** Returns the student's upload under the list's name, or the reason why there is none. */
-  private Graded graded(Entry row, Standing standing, boolean hadUpload) {
-    Graded graded = credits.upload(row);
-    List<String> suspected = credits.suspected(row);
+  private Graded graded(Entry row, Credit credit, Standing standing, boolean hadUpload) {
+    Graded graded = credit.counted;
     if (graded == null) {
       String reason =
           switch (standing) {
-            case GRADED -> ABSENT;
+            case GRADED -> credit.uploads.isEmpty() ? ABSENT : UploadCheck.NOT_A_ZIP;
             case ENTERED -> ENTERED;
-            case OPEN -> suspected.isEmpty() && !hadUpload ? WAITING : IN_DOUBT;
+            case OPEN -> credit.suspected.isEmpty() && !hadUpload ? WAITING : IN_DOUBT;
           };
       graded = Graded.failed(new Upload("", 0, new Upload.Unusable(reason)), reason);
+      List<String> paths = credit.uploads.stream().map(Graded::description).toList();
+      graded = graded.with(graded.result().withSkipped(paths));
     }
     Student typed = graded.result().student();
     Student student = row.student(typed.section());
@@ -180,22 +218,26 @@ final class Gradebook {
             && Names.confirms(row.name(), typed.name()))) {
       result = result.withNote("the archive names " + typed.srn() + " " + typed.name());
     }
-    for (String upload : suspected) {
+    for (String upload : credit.suspected) {
       result = result.withNote("undecided: " + upload);
+    }
+    for (String comment : comments(row).toList()) {
+      result = result.withNote("comment: " + comment);
     }
     return graded.with(result);
   }
 
   private Stream<String> comments(Entry row) {
-    return credits.lines(row).stream()
+    return credits.of(row).lines.stream()
         .map(line -> line.get(Column.COMMENT))
         .filter(comment -> !comment.isEmpty())
-        .distinct();
+        .distinct()
+        .sorted();
   }
 
   private String feedback(Entry row, Graded graded, Standing standing) {
     boolean hasReason =
-        standing != Standing.ENTERED && (row.isStudent() || credits.upload(row) != null);
+        standing != Standing.ENTERED && (row.isStudent() || credits.of(row).counted != null);
     return CsvTable.plain(
         Stream.concat(Stream.of(hasReason ? graded.result().fault() : ""), comments(row))
             .filter(text -> !text.isEmpty())
@@ -206,7 +248,7 @@ final class Gradebook {
   Grading.Grades write() throws IOException {
     directory.write(ReportDirectory.DECISIONS, decisions.csv());
     directory.write(ReportDirectory.GRADEBOOK, sheet.gradebook());
-    ledger.save();
+    ledger.save(isListTheGradebook);
     directory.write(ReportDirectory.IMPORT, sheet.importFile());
     List<Row> rows = new ArrayList<>();
     for (Outcome each : outcomes) {
@@ -214,7 +256,8 @@ final class Gradebook {
       rows.add(directory.add(each.graded, points, each.standing, each.replacesFiles));
     }
     Grading.Grades grades =
-        new Grading.Grades(rows, credits.setAside(), decisions.doubts(ledger.reports()));
+        new Grading.Grades(
+            rows, credits.setAside(), notices, previous.changes(), decisions.doubts(ledger));
     directory.finish(grades);
     return grades;
   }

@@ -3,6 +3,7 @@ package dev.balsa.lab.grading;
 import dev.balsa.lab.submission.Printable;
 import dev.balsa.lab.submission.Student;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,16 +33,18 @@ record Graded(
     return !result.student().equals(Student.NONE);
   }
 
-  /** Returns whether this is no submission, and neither its student nor its account is known. */
-  boolean isStray() {
-    return List.of(UploadCheck.NOT_A_ZIP, UploadCheck.NOT_SUBMITTED).contains(result.fault())
-        && !isReadable()
-        && upload.uploader().equals(Uploader.NONE);
+  /** Returns whether this is no lab upload, but a file such as a PDF or a receipt. */
+  boolean isOtherFile() {
+    return List.of(UploadCheck.NOT_A_ZIP, UploadCheck.NOT_SUBMITTED).contains(result.fault());
   }
 
-  /** Returns whether this is the table of contents that Brightspace adds to a download. */
-  boolean isPlatformIndex() {
-    return isStray() && upload.fileName().equals("index.html");
+  /** Returns whether this is no lab upload, and neither its student nor its account is known. */
+  boolean isStray() {
+    return isOtherFile() && !isReadable() && upload.uploader().equals(Uploader.NONE);
+  }
+
+  boolean sharesRunWith(Graded other) {
+    return !Collections.disjoint(startIds, other.startIds);
   }
 
   /** Returns the path and the student, safe to print on a terminal. */

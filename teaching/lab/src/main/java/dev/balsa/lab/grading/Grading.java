@@ -52,9 +52,16 @@ public record Grading(
    * @param rows one per student, in the order of the class list, or else by section and number;
    *     empty if no upload names a student, or if the challenges cannot be replayed
    * @param unmatched the files that are no student's, safe to print on a terminal
+   * @param notices totals out of range, and the files of students without an archive; also safe
+   * @param changes each grade that differs from the last run's, with the reason; also safe
    * @param doubts what the lecturer has yet to decide; empty without a class list
    */
-  public record Grades(List<Row> rows, List<String> unmatched, List<Doubt> doubts) {}
+  public record Grades(
+      List<Row> rows,
+      List<String> unmatched,
+      List<String> notices,
+      List<String> changes,
+      List<Doubt> doubts) {}
 
   /**
    * Grades all uploads in a download, one per processor at a time. With a class list, they are
@@ -65,7 +72,8 @@ public record Grading(
    * @param reports the directory for the class page, the gradebook and each student's report, code
    *     and answers; created if a student is found
    * @throws IOException if the download does not exist or a report cannot be written
-   * @throws IllegalArgumentException if a table is ambiguous; nothing was written
+   * @throws IllegalArgumentException if a table is ambiguous, an entry would be lost, or the
+   *     profile does not fit the earlier runs; nothing was written
    */
   public Grades grade(
       @Nullable Path download, @Nullable CsvTable classList, Path reports, ProgressBar progress)
@@ -81,7 +89,7 @@ public record Grading(
                   .toList();
       if (replay instanceof ChallengeJar jar && jar.failure().isPresent()) {
         // Everyone's points would lack the challenges.
-        return new Grades(List.of(), List.of(), List.of());
+        return new Grades(List.of(), List.of(), List.of(), List.of(), List.of());
       }
       ReportDirectory directory = new ReportDirectory(reports, course);
       List<Graded> newest = Roster.newest(all, course);
@@ -101,11 +109,8 @@ public record Grading(
       String points = showsPoints ? Points.of(each.result(), course).total(each.result()) : null;
       rows.add(directory.add(each, points, Row.Standing.GRADED, /* replacesFiles= */ true));
     }
-    Grades grades =
-        new Grades(
-            rows,
-            newest.stream().filter(Graded::isStray).map(Graded::description).toList(),
-            List.of());
+    List<String> strays = newest.stream().filter(Graded::isStray).map(Graded::description).toList();
+    Grades grades = new Grades(rows, strays, List.of(), List.of(), List.of());
     if (newest.stream().anyMatch(Graded::isReadable)) {
       directory.finish(grades);
     }

@@ -92,7 +92,8 @@ record Headings(int row, List<String> cells, int labeled, List<Integer> ids, Lis
     Stream<List<Integer>> parts =
         Stream.of(given, hasBothParts ? columns(plain, MIDDLE, labeled) : whole, family);
     List<Integer> names = isClear ? parts.flatMap(List::stream).toList() : List.of();
-    return new Headings(row, cells, labeled, columns(plain, ID, labeled), names);
+    List<String> stripped = cells.stream().map(CsvTable::plain).toList();
+    return new Headings(row, stripped, labeled, columns(plain, ID, labeled), names);
   }
 
   private static List<Integer> columns(List<String> plain, Pattern heading, int except) {

@@ -61,6 +61,11 @@ public record Points(double steps, double others) {
     return NUMBER.matcher(cell).matches();
   }
 
+  /** Returns whether a number is between 0 and a maximum. */
+  static boolean isWithin(String number, String maximum) {
+    return value(number) >= 0 && value(number) <= value(maximum);
+  }
+
   static String sum(String first, String second) {
     return text(value(first) + value(second));
   }

@@ -1,6 +1,5 @@
 package dev.balsa.lab.grading;
 
-import dev.balsa.lab.grading.ClassList.Entry;
 import dev.balsa.lab.submission.Course;
 import dev.balsa.lab.submission.Student;
 import java.util.ArrayList;
@@ -11,7 +10,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -65,31 +63,16 @@ final class Roster {
         .sorted(
             Comparator.comparing((Graded each) -> !each.isReadable())
                 .thenComparing(each -> each.upload().uploader().equals(Uploader.NONE))
-                .thenComparing(each -> roster.student(each).equals(Student.NONE)))
+                .thenComparing(each -> student(each, course).equals(Student.NONE)))
         .forEachOrdered(roster::add);
-    return roster.owners.stream().map(roster::select).toList();
-  }
-
-  /** Returns the newest upload of each row of a class list, with the same notes and faults. */
-  static Map<Entry, Graded> newestOfEach(Map<Entry, List<Graded>> uploads, Course course) {
-    Roster roster = new Roster(course);
-    Map<Entry, Owner> owners = new HashMap<>();
-    uploads.forEach((row, own) -> {
-      Owner owner = new Owner(row.student(""), Uploader.NONE);
-      own.forEach(each -> roster.add(each, owner));
-      owners.put(row, owner);
-    });
-    return owners.keySet().stream()
-        .collect(
-            Collectors.toMap(
-                row -> row, row -> roster.select(Objects.requireNonNull(owners.get(row)))));
+    return roster.owners.stream().map(roster::withConflicts).toList();
   }
 
   private static String number(Student student) {
     return student.srn().toUpperCase(Locale.ROOT);
   }
 
-  private Student student(Graded graded) {
+  private static Student student(Graded graded, Course course) {
     if (graded.isReadable()) {
       return graded.result().student();
     }
@@ -99,7 +82,7 @@ final class Roster {
   }
 
   private void add(Graded graded) {
-    Student student = student(graded);
+    Student student = student(graded, course);
     Uploader account = graded.upload().uploader();
     Owner owner = find(graded, student).orElseGet(() -> new Owner(student, account));
     if (owner.uploads.isEmpty()) {
@@ -109,10 +92,6 @@ final class Roster {
       }
       byAccount.computeIfAbsent(account.key(), _ -> new ArrayList<>()).add(owner);
     }
-    add(graded, owner);
-  }
-
-  private void add(Graded graded, Owner owner) {
     owner.uploads.add(graded);
     graded
         .startIds()
@@ -155,27 +134,24 @@ final class Roster {
   }
 
   /** Returns whether an upload is the student's archive, even if damaged, and not an attachment. */
-  private boolean isAttempt(Graded graded, Owner owner) {
+  private static boolean isAttempt(Graded graded, Student student, Course course) {
     return graded.isReadable()
         || (graded.upload().isArchive()
-            && !graded.result().fault().equals(UploadCheck.NOT_SUBMITTED)
-            && number(student(graded)).equals(number(owner.student)));
+            && !graded.isOtherFile()
+            && number(student(graded, course)).equals(number(student)));
   }
 
-  private Graded select(Owner owner) {
-    List<Graded> attempts = owner.uploads.stream().filter(each -> isAttempt(each, owner)).toList();
+  /** Returns the newest of a student's uploads, whose notes name the others. */
+  static Graded select(List<Graded> uploads, Student student, Course course) {
+    List<Graded> attempts =
+        uploads.stream().filter(each -> isAttempt(each, student, course)).toList();
     Graded newest =
-        (attempts.isEmpty() ? owner.uploads : attempts)
+        (attempts.isEmpty() ? uploads : attempts)
             .stream().reduce((a, b) -> b.isNewerThan(a) ? b : a).orElseThrow();
     Result result = newest.result();
     String fileName = newest.upload().fileName();
     if (!newest.isReadable()) {
-      result = result.withStudent(owner.student);
-      if (!owner.uploads.getFirst().isReadable()
-          && !owner.student.equals(Student.NONE)
-          && byNumber.containsKey(number(owner.student))) {
-        result = result.withNote("student identified by the file name");
-      }
+      result = result.withStudent(student);
     } else if (newest.upload().isArchive()
         && !fileName.contains(result.student().srnInFileNames())) {
       result = result.withNote("the file name " + fileName + " lacks the student's number");
@@ -189,33 +165,37 @@ final class Roster {
       result = result.withNote("an earlier upload passes: " + passing.upload().path());
     }
     List<String> skipped =
-        owner.uploads.stream()
+        uploads.stream()
             .map(each -> each.upload().path())
             .filter(
                 path -> !path.equals(newest.upload().path()) && !RECEIPT.matcher(path).matches())
             .toList();
-    return newest.with(withConflicts(owner, newest, result.withSkipped(skipped)));
+    return newest.with(result.withSkipped(skipped));
   }
 
-  private Result withConflicts(Owner owner, Graded graded, Result result) {
+  private Graded withConflicts(Owner owner) {
+    Graded selected = select(owner.uploads, owner.student, course);
+    Graded graded =
+        !owner.uploads.getFirst().isReadable() && !owner.student.equals(Student.NONE)
+            ? selected.withNote("student identified by the file name")
+            : selected;
     List<Owner> namesakes = byNumber.getOrDefault(number(owner.student), List.of());
     String names =
         namesakes.stream()
             .limit(NAMESAKES_SHOWN_MAX)
             .map(Owner::label)
             .collect(Collectors.joining(" and "));
-    Result noted =
-        namesakes.size() > 1 ? result.withNote("this number was submitted by " + names) : result;
+    Graded noted =
+        namesakes.size() > 1 ? graded.withNote("this number was submitted by " + names) : graded;
     return graded.startIds().stream()
         .flatMap(startId -> byStartId.getOrDefault(startId, Set.of()).stream())
-        // A pair shares an upload, and so does a student with themselves.
-        .filter(other -> Collections.disjoint(other.uploads, owner.uploads))
+        .filter(other -> !other.equals(owner))
         .findFirst()
         .map(other ->
             namesakes.contains(other) || other.student.srn().isEmpty()
                 ? other.label()
                 : number(other.student))
-        .map(other -> noted.withFault(SAME_RUN + other))
+        .map(other -> noted.with(noted.result().withFault(SAME_RUN + other)))
         .orElse(noted);
   }
 }

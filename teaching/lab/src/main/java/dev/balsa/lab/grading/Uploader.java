@@ -92,6 +92,12 @@ record Uploader(
     return equals(NONE) ? List.of() : Stream.concat(Stream.of(this), partners.stream()).toList();
   }
 
+  /** Returns whether the platform names an account as its lists do. Blind marking hides names. */
+  boolean hasListedName() {
+    return platform == Platform.CANVAS
+        || (platform == Platform.MOODLE && !name.equals("Participant"));
+  }
+
   /** Returns a string that is equal for all uploads of this account; "" for {@link #NONE}. */
   String key() {
     return equals(NONE) ? "" : name + "/" + id + "/" + email;

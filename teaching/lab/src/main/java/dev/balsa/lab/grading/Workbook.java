@@ -6,11 +6,13 @@ import java.math.MathContext;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.dhatim.fastexcel.reader.Cell;
 import org.dhatim.fastexcel.reader.ReadableWorkbook;
+import org.dhatim.fastexcel.reader.ReadingOptions;
 import org.dhatim.fastexcel.reader.Row;
 import org.dhatim.fastexcel.reader.Sheet;
 import org.dhatim.fastexcel.reader.SheetVisibility;
@@ -27,7 +29,7 @@ final class Workbook {
   private Workbook() {}
 
   /**
-   * Returns the values in the first visible sheet, regardless of how they are displayed.
+   * Returns the values in the first visible sheet, as they are stored, but with leading zeros.
    *
    * @throws IllegalArgumentException if the file is no workbook, or too large
    */
@@ -36,7 +38,9 @@ final class Workbook {
       if (zip.stream().mapToLong(ZipEntry::getSize).sum() > CONTENT_BYTES_MAX) {
         throw new IOException("it has more than " + (CONTENT_BYTES_MAX >> 20) + " MiB");
       }
-      try (ReadableWorkbook workbook = new ReadableWorkbook(file.toFile())) {
+      // The reader fails if it is to read formats and there are none.
+      ReadingOptions options = new ReadingOptions(zip.getEntry("xl/styles.xml") != null, false);
+      try (ReadableWorkbook workbook = new ReadableWorkbook(file.toFile(), options)) {
         return rows(
             workbook
                 .getSheets()
@@ -78,10 +82,13 @@ final class Workbook {
   }
 
   private static String text(@Nullable Cell cell) {
-    return switch (cell == null ? null : cell.getValue()) {
-      case null -> "";
-      case BigDecimal number -> number.round(DIGITS).stripTrailingZeros().toPlainString();
-      case Object value -> value.toString();
-    };
+    if (cell == null || !(cell.getValue() instanceof BigDecimal number)) {
+      return cell == null ? "" : Objects.toString(cell.getValue(), "");
+    }
+    String digits = number.round(DIGITS).stripTrailingZeros().toPlainString();
+    String format = Objects.toString(cell.getDataFormatString(), "");
+    return format.matches("0+") && digits.matches("\\d+")
+        ? format.substring(Math.min(digits.length(), format.length())) + digits
+        : digits;
   }
 }

@@ -14,6 +14,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -172,6 +173,22 @@ public final class Course {
             .map(key -> key + " = " + get(key) + "\n")
             .collect(Collectors.joining());
     AtomicFile.write(file(directory), text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Returns the value of every key. */
+  public Map<String, String> settings() {
+    Map<String, String> settings = new TreeMap<>();
+    Arrays.stream(Key.values()).forEach(key -> settings.put(key.toString(), get(key)));
+    return settings;
+  }
+
+  /** Returns a copy in which some of another profile's {@link #settings} replace these. */
+  public Course with(Map<String, String> settings) {
+    return new Course(
+        Arrays.stream(Key.values())
+            .collect(
+                Collectors.toMap(
+                    key -> key, key -> settings.getOrDefault(key.toString(), get(key)))));
   }
 
   private static Path file(Path directory) {

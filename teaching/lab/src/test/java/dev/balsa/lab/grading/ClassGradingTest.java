@@ -56,7 +56,7 @@ class ClassGradingTest {
     }
     List<String> feedback = book.rows().stream().map(List::getLast).toList();
     if (platform == DrawnClass.Platform.FOLDER) {
-      assertThat(err.toString()).contains("5 doubts remain.");
+      assertThat(err.toString()).contains("3 doubts remain.");
     } else {
       assertThat(feedback)
           .containsOnlyOnce("nothing was handed in")

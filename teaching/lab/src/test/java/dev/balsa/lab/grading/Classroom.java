@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /**
@@ -25,7 +27,10 @@ final class Classroom {
   final Path reports;
   final Map<String, byte[]> download = new TreeMap<>();
   Path list;
+
+  /** The text of the course profile; "" leaves out the option. */
   String profile = "points-quiz = 10";
+
   String out = "";
   String err = "";
   private final Path directory;
@@ -57,10 +62,18 @@ final class Classroom {
     return archive;
   }
 
+  /** Uploads the last run again, with another student's number and name in all its files. */
+  void uploadCopy(String path, String number, String name, int points) throws Exception {
+    runs--;
+    upload(path, number, name, points);
+  }
+
   /** Runs the command on the download, or without one if it is empty, and returns the exit code. */
   int run(String... options) throws IOException {
     List<String> arguments = new ArrayList<>(List.of("grade", "--reports=" + reports));
-    arguments.add("--course=" + Files.writeString(directory.resolve("profile"), profile));
+    if (!profile.isEmpty()) {
+      arguments.add("--course=" + Files.writeString(directory.resolve("profile"), profile));
+    }
     if (Files.exists(list)) {
       arguments.add("--class=" + list);
     }
@@ -86,13 +99,43 @@ final class Classroom {
     assertThat(run(options)).as("%s", err).isZero();
     download.clear();
     return String.join(
-        "/", column("gradebook.csv", "(Assignment: )?Raft lab(?! feedback| \\(pre).*"));
+        "/",
+        column(
+            "gradebook.csv", "(Assignment: )?Raft lab(?! feedback| \\(pre).*|Grade|Total Score"));
   }
 
-  /** Returns the message of a run that must stop. */
+  /** Returns the message of a run that must stop, and must change no file. */
   String refusal(String... options) throws IOException {
+    Map<Path, String> before = files();
     assertThat(run(options)).as("%s", err).isEqualTo(2);
+    assertThat(files()).isEqualTo(before);
     return err;
+  }
+
+  /** Returns a hash of each file in the report directory. */
+  Map<Path, String> files() throws IOException {
+    Map<Path, String> hashes = new TreeMap<>();
+    try (Stream<Path> all = Files.exists(reports) ? Files.walk(reports) : Stream.empty()) {
+      for (Path file : all.filter(Files::isRegularFile).toList()) {
+        hashes.put(file, UUID.nameUUIDFromBytes(Files.readAllBytes(file)).toString());
+      }
+    }
+    return hashes;
+  }
+
+  /** Returns the lines in which the last run told what had changed. */
+  List<String> changes() {
+    return err.lines()
+        .filter(line -> line.matches("  [^:]+: \\S+ to \\S+, because .*"))
+        .map(String::strip)
+        .toList();
+  }
+
+  /** Returns the lines of the decisions that are open doubts. */
+  List<List<String>> open() throws IOException {
+    return table("decisions.csv").rows().stream()
+        .filter(line -> line.get(6).startsWith("open: "))
+        .toList();
   }
 
   int doubts() {

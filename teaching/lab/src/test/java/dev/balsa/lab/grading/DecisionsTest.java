@@ -54,12 +54,13 @@ class DecisionsTest {
     room.decide("tom.zip", "decision", decision);
     assertThat(room.grade()).isEqualTo(points);
     assertThat(room.doubts()).isEqualTo(doubts);
-    String decisions = room.text("decisions.csv");
+    List<String> decisions = room.column("decisions.csv", "decision");
 
     onTime.forEach((path, content) -> room.download.put("moved/" + path, content));
     assertThat(room.grade()).isEqualTo(points);
     assertThat(room.doubts()).isEqualTo(doubts);
-    assertThat(room.text("decisions.csv")).isEqualTo(decisions);
+    assertThat(room.changes()).isEmpty();
+    assertThat(room.column("decisions.csv", "decision")).isEqualTo(decisions);
   }
 
   @Test
@@ -96,7 +97,8 @@ class DecisionsTest {
     assertThat(regrade()).as("an older upload").isEqualTo("14.5/4/2");
     assertThat(room.text("gradebook.csv")).contains("Asha Rao,14.5,Good answers|");
     assertThat(room.text("class.html")).contains("comment: Good answers");
-    assertThat(room.text("decisions.csv")).contains("\"1,5\",Good answers,asha.zip,my note,");
+    assertThat(room.text("decisions.csv"))
+        .contains("\"1,5\",Good answers,asha.zip (S1 Asha Rao),my note,");
   }
 
   @Test
@@ -105,15 +107,17 @@ class DecisionsTest {
     room.decide("tom.zip", "points", "4");
     room.decide("Meena", "decision", "yes");
     Path file = room.reports.resolve("decisions.csv");
-    Files.writeString(file, Files.readString(file) + "S9,,5,,,,,,beyond the headings\n");
+    Files.writeString(
+        file, Files.readString(file) + "S9,,5,,,,,,beyond the headings\n,,,,,by email\n");
     assertThat(room.grade()).as("the 5 may be anyone's").isEqualTo("12//");
     assertThat(room.doubts()).isEqualTo(3);
-    assertThat(room.text("decisions.csv")).contains("beyond the headings");
+    assertThat(room.text("decisions.csv")).contains("beyond the headings", "by email");
   }
 
   @Test
   void unusableDecisionsStopTheRun() throws Exception {
     Path file = room.reports.resolve("decisions.csv");
+    room.decide("tom.zip", "decision", "yes");
     String text = Files.readString(file);
     Map<String, String> messages =
         Map.of(
@@ -135,15 +139,12 @@ class DecisionsTest {
     assertThat(room.refusal()).contains("decisions.xlsx would be ignored");
   }
 
-  @ParameterizedTest
-  @CsvSource({"true", "false"})
-  void entryInTheGradebookStaysUntilTheLecturerConsents(boolean servesAsList) throws Exception {
+  @Test
+  void entryInTheGradebookStaysUntilTheLecturerConsents() throws Exception {
     room.type("gradebook.csv", "S1", "Raft lab", "6");
     room.type("gradebook.csv", "S1", "Raft lab feedback", "oral exam");
     room.type("gradebook.csv", "S3", "Raft lab", "EX");
-    if (servesAsList) {
-      room.list = room.reports.resolve("gradebook.csv");
-    }
+    room.list = room.reports.resolve("gradebook.csv");
     room.decide("tom.zip", "decision", "yes");
     assertThat(regrade()).isEqualTo("6/7/EX");
     assertThat(room.err).contains("the gradebook has 6, but the result is 12");
@@ -166,23 +167,52 @@ class DecisionsTest {
     assertThat(room.text("gradebook.csv")).contains("8,oral exam|");
   }
 
+  @ParameterizedTest
+  @CsvSource({"Raft lab,6,points", "Raft lab,'',points", "Raft lab feedback,oral exam,feedback"})
+  void changeInTheGradebookStopsARunWithAnotherList(String heading, String text, String kind)
+      throws Exception {
+    room.type("gradebook.csv", "S1", heading, text);
+    assertThat(room.refusal())
+        .contains("S1: the " + kind + " '" + text + "'", "Pass it with --class")
+        .doesNotContain("S2", "S3");
+
+    Files.delete(room.reports.resolve("gradebook.csv"));
+    room.decide("asha.zip", "points", "6");
+    assertThat(room.grade()).isEqualTo("6//");
+    assertThat(room.changes()).containsExactly("S1: 12 to 6, because decisions.csv gives 6");
+  }
+
+  @Test
+  void entryThatOnlyTheGradebookHasOutlastsItsUseAsTheList() throws Exception {
+    room.type("gradebook.csv", "S1", "Raft lab", "6");
+    room.list = room.reports.resolve("gradebook.csv");
+    assertThat(room.grade()).isEqualTo("6//");
+    room.list("SRN,Name|S1,Asha Rao|S2,Tom Berg|S3,Meena Iyer");
+    assertThat(room.refusal()).contains("S1: the points '6'");
+    room.list("SRN,Name,Raft lab|S1,Asha Rao,6.00|S2,Tom Berg,|S3,Meena Iyer,");
+    assertThat(room.grade()).isEqualTo("6.00//");
+  }
+
   @Test
   void newExportBringsThePlatformsChanges() throws Exception {
     room.list("SRN,Name,Raft lab|S1,Asha Rao,12.00|S2,Tom Berg,-|S3,Meena Iyer,4");
     room.profile = "points-quiz = 20";
     assertThat(regrade()).isEqualTo("21//4");
     assertThat(room.grade()).as("the same export again").isEqualTo("21//4");
-    assertThat(room.doubts()).as("Tom's upload, and Meena's points without one").isEqualTo(2);
+    assertThat(room.doubts()).as("Meena has no result yet").isOne();
+    room.decide("tom.zip", "decision", "yes");
+    assertThat(room.grade()).isEqualTo("21/11/4");
+    assertThat(room.err).contains("the gradebook has 4, but the result is 0", "1 doubt remains");
   }
 
   @Test
   void lateRunKeepsThePunctualStudents() throws Exception {
     room.profile = "points-quiz = 0";
     room.upload("iyermeena_LATE_3_1_a.zip", "S1", "Meena Iyer", 9);
-    assertThat(room.grade()).isEqualTo("12//3");
+    assertThat(room.grade()).isEqualTo("3//3");
     assertThat(room.out)
         .containsPattern(
-            "S1 +Asha Rao +ok .*9/10.* 12\\R.*S2 +Tom Berg +open.*\\R.*S3 +Meena Iyer +ok, late")
+            "S1 +Asha Rao +ok .*9/10.* 3\\R.*S2 +Tom Berg +open.*\\R.*S3 +Meena Iyer +ok, late")
         .contains("3 students: 2 passed, 0 failed, 1 open");
     assertThat(room.text("class.html"))
         .contains("S1.report.html", "Answer of run 1.", "ok, late", "1 doubt remains")
@@ -195,8 +225,16 @@ class DecisionsTest {
   void zeroIsWithdrawnWhileAnUploadIsUndecided() throws Exception {
     room.decide("tom.zip", "decision", "yes");
     assertThat(room.grade()).isEqualTo("12/7/0");
-    room.upload("late.zip", "S33", "Mina", 9);
+    room.upload("stranger.zip", "S44", "Mina", 9);
+    assertThat(room.grade()).as("neither number nor name is listed").isEqualTo("12/7/0");
+    assertThat(room.doubts()).isOne();
+    room.decide("(S44 Mina)", "decision", "Meena");
+    assertThat(room.grade()).as("the decision may mean anyone").isEqualTo("12/7/");
+    room.decide("(S44 Mina)", "decision", "no");
+    assertThat(room.grade()).isEqualTo("12/7/0");
+    room.upload("late.zip", "S33", "Meena", 9);
     assertThat(room.grade()).isEqualTo("12/7/");
+    assertThat(room.changes()).singleElement().asString().startsWith("S3: 0 to none, because");
   }
 
   @Test
@@ -205,11 +243,16 @@ class DecisionsTest {
         "Tom Berg_2_assignsubmission_file/a.zip",
         room.upload("Meena Iyer_3_assignsubmission_file/a.zip", "S3", "Meena Iyer", 9));
     room.decide("tom.zip", "decision", "no");
-    assertThat(room.grade()).isEqualTo("12/6/6");
+    assertThat(room.grade()).isEqualTo("12//");
+    assertThat(room.doubts()).isEqualTo(2);
+    room.decide("submitted by S3", "decision", "no");
+    assertThat(room.grade()).isEqualTo("12/6/");
     assertThat(room.out).containsPattern("S2 +Tom Berg +FAIL").contains("was submitted by S3");
 
-    room.decide("Meena Iyer_3", "decision", "S2 + S3");
+    room.decide(
+        "Meena Iyer_3_assignsubmission_file/a.zip (S3 Meena Iyer),,u", "decision", "S2 + S3");
     assertThat(room.grade()).isEqualTo("12/9/9");
+    assertThat(room.doubts()).isZero();
   }
 
   @Test
@@ -217,6 +260,7 @@ class DecisionsTest {
     Files.delete(room.reports.resolve("record/results.json"));
     Files.delete(room.reports.resolve("decisions.csv"));
     room.type("gradebook.csv", "S1", "Raft lab", "");
+    room.list = room.reports.resolve("gradebook.csv");
     room.upload("meena.zip", "S3", "Meena Iyer", 9);
     assertThat(room.grade()).isEqualTo("//9");
     assertThat(room.grade()).isEqualTo("//9");
@@ -242,9 +286,9 @@ class DecisionsTest {
   }
 
   @Test
-  void directoryServesOneAssignment() throws Exception {
-    room.profile = "points-label = Raft code";
-    assertThat(room.refusal()).contains("has the results of 'Raft lab'");
+  void damagedRecordOrMissingListStopsTheRun() throws Exception {
+    Files.writeString(room.reports.resolve("record/results.json"), "");
+    assertThat(room.refusal()).contains("results.json is damaged");
     Files.writeString(room.reports.resolve("record/results.json"), "{}");
     assertThat(room.refusal()).contains("results.json is damaged");
     Files.delete(room.list);

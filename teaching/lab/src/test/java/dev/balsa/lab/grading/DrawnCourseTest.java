@@ -10,10 +10,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -53,9 +56,9 @@ class DrawnCourseTest {
         "%1$s %2$s,S1%3$03d,u%3$d@example.org,",
         "submission_%3$d/lab.zip");
 
-    private final String headings;
-    private final String row;
-    private final String path;
+    final String headings;
+    final String row;
+    final String path;
 
     Layout(String headings, String row, String path) {
       this.headings = headings;
@@ -64,7 +67,7 @@ class DrawnCourseTest {
     }
   }
 
-  private record Person(int index, String given, String family) {
+  record Person(int index, String given, String family) {
     String number() {
       return "S1%03d".formatted(index);
     }
@@ -84,7 +87,11 @@ class DrawnCourseTest {
   private final Map<Person, Integer> extra = new HashMap<>();
   private final Map<Person, Integer> overridden = new HashMap<>();
   private final Map<Person, Integer> entered = new HashMap<>();
-  private final List<String> comments = new ArrayList<>();
+  private final Map<Person, String> comments = new HashMap<>();
+
+  /** The students whose number and name both fit no row. */
+  private final Set<Person> strangers = new HashSet<>();
+
   private Random random;
   private Layout layout;
   private Classroom room;
@@ -92,12 +99,7 @@ class DrawnCourseTest {
   @ParameterizedTest
   @EnumSource
   void nobodyGetsWrongPointsAndNoEntryIsLost(Layout drawn) throws Exception {
-    layout = drawn;
-    random = new Random(Seeds.FIRST * Layout.values().length + layout.ordinal());
-    drawPeople();
-    StringBuilder list = new StringBuilder(layout.headings);
-    people.forEach(each -> list.append("|").append(each.in(layout.row)));
-    room = new Classroom(directory, list.toString());
+    String list = enroll(drawn, Seeds.FIRST);
     List<Person> order = new ArrayList<>(people);
     Collections.shuffle(order, random);
 
@@ -105,22 +107,67 @@ class DrawnCourseTest {
     gradeAndCheck();
     int doubts = room.doubts();
     decideAll();
+    gradeAndCheck();
+    room.list = room.reports.resolve("gradebook.csv");
     enterPoints(order.subList(0, 100), order.subList(195, 200));
     gradeAndCheck();
 
-    room.list = room.reports.resolve("gradebook.csv");
     upload(order.subList(160, 185));
-    int conflicts = entered.size();
     gradeAndCheck();
-    doubts += room.doubts() - conflicts;
+    doubts += undecided().size();
     decideAll();
 
-    room.list(list.toString());
+    room.list(list);
+    assertThat(room.refusal().lines().filter(line -> line.contains(": the points")))
+        .hasSameSizeAs(entered.keySet());
+    room.list(room.text("gradebook.csv"));
     room.download.putAll(onTime);
     assertThat(gradeAndCheck()).doesNotContain("");
-    assertThat(room.doubts()).isEqualTo(conflicts);
+    assertThat(room.doubts()).isEqualTo(entered.size());
     System.out.println(layout + ": " + doubts + " doubts");
     assertThat(doubts).isLessThanOrEqualTo(layout == Layout.FOLDER ? SIZE : 2);
+  }
+
+  @Test
+  void sharedFolderRaisesFewDoubts() throws Exception {
+    // The count depends on how many names resemble an absent student's, so the class is fixed.
+    enroll(Layout.FOLDER, 16);
+    List<Person> order = new ArrayList<>(people);
+    Collections.shuffle(order, random);
+    for (int i = 0; i < SIZE; i++) {
+      Person person = order.get(i);
+      StringBuilder number = new StringBuilder(person.number());
+      while (i < 8 && number.toString().equals(person.number())) {
+        number.setCharAt(1 + random.nextInt(4), (char) ('0' + random.nextInt(10)));
+      }
+      room.download.put("Lab 4 - %s (%d).pdf".formatted(person.name(), i), new byte[1]);
+      if (i < SIZE - 12) {
+        earned.put(person, 3 + random.nextInt(11));
+        room.upload(person.in(layout.path), number.toString(), person.name(), earned.get(person));
+      }
+    }
+    gradeAndCheck();
+    System.out.println("A shared folder has " + room.doubts() + " doubts");
+    assertThat(room.doubts()).isBetween(8, 20);
+    decideAll();
+    assertThat(gradeAndCheck()).doesNotContain("");
+    assertThat(room.doubts()).isZero();
+  }
+
+  /** Draws the class, and returns its list. */
+  private String enroll(Layout drawn, long seed) throws Exception {
+    layout = drawn;
+    random = new Random(seed * Layout.values().length + layout.ordinal());
+    drawPeople();
+    StringBuilder list = new StringBuilder(layout.headings);
+    people.forEach(each -> list.append("|").append(each.in(layout.row)));
+    room = new Classroom(directory, list.toString());
+    return list.toString();
+  }
+
+  /** Returns the students whose uploads are doubts. */
+  private List<Person> undecided() {
+    return people.stream().filter(each -> room.err.contains("  " + each.in(layout.path))).toList();
   }
 
   /** Many names are part of another, and two are equal. */
@@ -172,6 +219,12 @@ class DrawnCourseTest {
             case 2 -> "NUMBER";
             default -> person.number();
           };
+      if (layout == Layout.FOLDER
+          && people.stream()
+              .noneMatch(
+                  each -> each.number().equals(number) || Names.confirms(each.name(), name))) {
+        strangers.add(person);
+      }
       earned.put(person, 3 + random.nextInt(11));
       room.upload(person.in(layout.path), number, name, earned.get(person));
       metadata.append(
@@ -214,8 +267,8 @@ class DrawnCourseTest {
       int points = 1 + random.nextInt(2);
       (overrides ? overridden : extra).put(person, points);
       room.decide(line, overrides ? "points" : "extra points", Integer.toString(points));
-      comments.add("Seen; \"très bien\" " + person.index + ".");
-      room.decide(line, "comment", comments.getLast());
+      comments.put(person, "Seen; \"très bien\" " + person.index + ".");
+      room.decide(line, "comment", comments.get(person));
     }
   }
 
@@ -224,19 +277,22 @@ class DrawnCourseTest {
     List<String> points = List.of(room.grade("--json").split("/", -1));
     JsonNode table = JsonMapper.shared().readTree(room.out);
     assertThat(table.size()).isEqualTo(SIZE);
-    boolean hasUndecided = room.err.contains("lab.zip");
+    List<Person> undecided = undecided();
+    boolean withholdsZeros = !strangers.containsAll(undecided);
+    List<String> feedback = room.column("gradebook.csv", "Raft lab feedback");
     for (Person person : people) {
-      int expected =
-          entered.getOrDefault(
-              person,
-              overridden.getOrDefault(person, earned.getOrDefault(person, 0))
-                  + extra.getOrDefault(person, 0));
+      boolean isCredited = earned.containsKey(person) && !undecided.contains(person);
+      int computed =
+          isCredited
+              ? overridden.getOrDefault(person, earned.get(person)) + extra.getOrDefault(person, 0)
+              : 0;
+      int expected = entered.getOrDefault(person, computed);
       JsonNode row = table.get(person.index);
       String cell = points.get(person.index);
       String path = person.in(layout.path);
-      boolean isOpen =
-          !entered.containsKey(person)
-              && (earned.containsKey(person) ? room.err.contains("  " + path) : hasUndecided);
+      boolean isOpen = !entered.containsKey(person) && !isCredited && withholdsZeros;
+      assertThat(feedback.get(person.index))
+          .contains(isCredited ? comments.getOrDefault(person, "") : "");
       assertThat(cell).as("%s", person).isEqualTo(isOpen ? "" : Integer.toString(expected));
       assertThat(row.path("srn").asString()).isEqualTo(person.number());
       assertThat(row.path("upload").asString()).isIn("", path);
@@ -244,8 +300,9 @@ class DrawnCourseTest {
     }
     assertThat(room.column("import.csv", ".*Raft lab.*"))
         .isEqualTo(points.stream().filter(cell -> !cell.isEmpty()).toList());
-    assertThat(room.column("decisions.csv", "comment")).containsAll(comments);
-    assertThat(room.column("gradebook.csv", "Raft lab feedback")).containsAll(comments);
+    assertThat(room.column("decisions.csv", "comment"))
+        .filteredOn(each -> !each.isEmpty())
+        .containsExactlyInAnyOrderElementsOf(comments.values());
     assertThat(Files.readString(room.reports.resolve("class.html")).split("<td class=\"name\"", -1))
         .hasSize(SIZE + 1);
     return points;

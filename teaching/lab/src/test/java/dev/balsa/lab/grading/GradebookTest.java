@@ -87,7 +87,7 @@ class GradebookTest {
     room = room("");
     room.list = Files.writeString(directory.resolve("list.xlsx"), "SRN,Name");
     assertThat(room.refusal()).contains("Cannot read the workbook");
-    Files.write(room.list, workbook());
+    Files.write(room.list, Submissions.zip(workbook()));
     room.grade();
     assertThat(room.text("gradebook.csv")).endsWith(expected);
   }
@@ -113,33 +113,6 @@ class GradebookTest {
   }
 
   @Test
-  void legacyListIsReadCorrectlyOrRefused() throws Exception {
-    Path file = directory.resolve("legacy.csv");
-    List<String> names =
-        List.of("Groß Zoë José Þór Øyvind François Müller Núñez Åsa João Éloïse Li".split(" "));
-    Random random = new Random(Seeds.FIRST);
-    int lists = 1_000;
-    int refused = 0;
-    for (int i = 0; i < lists; i++) {
-      List<String> drawn =
-          random.ints(1 + random.nextInt(6), 0, names.size()).mapToObj(names::get).toList();
-      Files.writeString(file, String.join("\r\n", drawn), Charset.forName("windows-1252"));
-      try {
-        assertThat(CsvTable.read(file).rows()).map(List::getFirst).isEqualTo(drawn);
-      } catch (IllegalArgumentException unclear) {
-        assertThat(unclear).hasMessageContaining("CSV UTF-8");
-        refused++;
-      }
-    }
-    assertThat(refused).isLessThan(lists / 5);
-
-    Classroom room = room("");
-    Files.writeString(
-        room.list, "ID,Name\n4200,Анна Петрова\n7,Иван Смирнов", Charset.forName("windows-1251"));
-    assertThat(room.refusal()).contains("unclear encoding");
-  }
-
-  @Test
   void releasedGradebookNeedsNoKnownHeading() throws Exception {
     String released = "Numer,Osoba,Raft lab,Raft lab feedback|7,Tom Berg,2,|4200,Asha Rao,,";
     Classroom room = room(released);
@@ -151,7 +124,7 @@ class GradebookTest {
     Files.writeString(
         Files.createDirectories(room.reports).resolve("gradebook.csv"),
         released.replace('|', '\n'));
-    assertThat(room.grade()).isEqualTo("2/3.5");
+    assertThat(room.refusal()).contains("7: the points '2'");
   }
 
   @Test
@@ -164,31 +137,87 @@ class GradebookTest {
         7,Tom Berg,Student,2,
         4200,Asha Rao,Student,,
         """);
-    assertThat(room.grade()).isEqualTo("2/3.5");
+    room.list = room.reports.resolve("gradebook.csv");
+    assertThat(room.grade()).isEqualTo("2/");
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "windows-1250, Łukasz Dvořák, '£ukasz, Dvoøák'",
-    "windows-1254, Ayşe Öz, 'Ayþe, Öz'",
-    "windows-1252, Zoë Noël Müller, 'Zoë, Müller'"
-  })
-  void legacyListIsQuestionedAndCanBeSavedAgain(String encoding, String name, String words)
-      throws Exception {
+  @CsvSource({"windows-1250, Łukasz Dvořák", "windows-1254, Ayşe Öz", "windows-1251, Иван Смирнов"})
+  void garbledListCanBeSavedAgain(String encoding, String name) throws Exception {
     String list = "ID,Name\n7," + name + "\n4200,Asha Rao";
     Classroom room = room("");
     Files.writeString(room.list, list, Charset.forName(encoding));
     assertThat(room.grade()).isEqualTo("0/3.5");
-    assertThat(room.err).contains("read as Windows-1252. Are these words right: " + words + "?");
 
     room.list(list);
     assertThat(room.grade()).isEqualTo("0/3.5");
-    assertThat(room.err).doesNotContain("Windows-1252");
     assertThat(room.doubts()).isZero();
     assertThat(room.text("gradebook.csv")).contains(name);
+  }
 
-    Files.writeString(room.list, list.replace("ID,Name", "A,B"), Charset.forName(encoding));
-    assertThat(room.refusal()).contains("has no headings", "read as Windows-1252");
+  @Test
+  void numberInAWorkbookKeepsItsDisplayedZeros() throws Exception {
+    Classroom room = room("");
+    String styles =
+        "<styleSheet><numFmts><numFmt numFmtId='164' formatCode='0000000'/></numFmts>"
+            + "<cellXfs><xf numFmtId='0'/><xf numFmtId='164'/></cellXfs></styleSheet>";
+    room.list =
+        Files.write(
+            directory.resolve("list.xlsx"),
+            Submissions.zip(Submissions.with(workbook(), "xl/styles.xml", styles)));
+    room.grade();
+    assertThat(room.text("import.csv")).isEqualTo("SRN,Name,Raft lab|0004200,Åsha Rao,3.5|");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '!',
+      textBlock =
+          """
+          ID number,Name,Assignment: Raft lab (Real),Assignment: Raft lab (Feedback),\
+          Last downloaded from this course|4200,Asha Rao,%s,%s,1799143200
+          Identifier,Full name,Email address,Grade,Feedback comments,Last modified (grade),Maximum Grade|\
+          Participant 1,Asha Rao,4200@x,%s,%s,today,8
+          """)
+  void moodleGetsTheCommentsAndItsOwnColumns(String list) throws Exception {
+    Classroom room = room(list.formatted("-", ""));
+    room.grade();
+    room.decide("Asha Rao", "comment", "Good");
+    room.grade();
+    String filled = list.formatted("3.5", "Good");
+    assertThat(room.text("gradebook.csv")).isEqualTo(filled + "|");
+    assertThat(room.text("import.csv"))
+        .isEqualTo(filled.replaceAll(",Maximum Grade|,8$", "") + "|");
+
+    room.list(filled);
+    room.decide("Asha Rao", "comment", "Very good");
+    room.grade();
+    assertThat(room.text("import.csv")).contains(",Very good,");
+    room.list(list.formatted("3.5", "Typed in Moodle"));
+    room.grade();
+    assertThat(room.text("import.csv")).contains(",Typed in Moodle,");
+
+    // A released gradebook has Balsa's own column too, which must not replace Moodle's.
+    room.list(filled.replace("|", ",Raft lab feedback|") + ",");
+    room.grade();
+    assertThat(room.text("import.csv")).doesNotContainIgnoringCase("feedback");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Student,ID,SIS User ID,Section,Raft lab (8)|  Points Possible,,,,3.00|Asha Rao,1,4200,A,",
+        "Identifier,Full name,Email,Grade,Maximum Grade|Participant 1,Asha Rao,4200@x,,3.00",
+        "Name,Username,Raft lab [Total Pts: 3 Score]|Asha Rao,4200,Needs Grading",
+        "OrgDefinedId,Name,Raft lab Points Grade <Numeric MaxPoints:3>|#4200,Asha Rao,",
+        "Name, SID, Total Score, Max Points|Asha Rao,4200,,3.0"
+      })
+  void pointsGoToThePlatformsColumnAndAreComparedWithItsMaximum(String list) throws Exception {
+    Classroom room = room(list);
+    assertThat(room.grade()).endsWith("3.5");
+    assertThat(room.doubts()).isZero();
+    assertThat(room.table("gradebook.csv").rows().getFirst()).doesNotContain("Raft lab");
+    assertThat(room.err).contains("the total 3.5 is outside 0 to 3" + System.lineSeparator());
   }
 
   @ParameterizedTest
@@ -199,14 +228,16 @@ class GradebookTest {
     assertThat(room("ID,Name,A,B,C" + rows).grade()).isEqualTo("0/3.5");
   }
 
-  /** Returns a workbook whose second sheet is the first visible one. */
-  private static byte[] workbook() throws IOException {
+  /** Returns the parts of a workbook whose second sheet is the first visible one. */
+  private static Map<String, byte[]> workbook() {
     String relations = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
     Map<String, byte[]> parts = new TreeMap<>();
     Map.of(
             "[Content_Types].xml",
             "<Types><Override PartName='/xl/workbook.xml' ContentType='application/"
-                + "vnd.openxmlformats-officedocument.spreadsheetml.sheet.main+xml'/></Types>",
+                + "vnd.openxmlformats-officedocument.spreadsheetml.sheet.main+xml'/>"
+                + "<Override PartName='/xl/styles.xml' ContentType='application/"
+                + "vnd.openxmlformats-officedocument.spreadsheetml.styles+xml'/></Types>",
             "xl/workbook.xml",
             "<workbook xmlns:r='%s'><sheets><sheet name='Old' sheetId='1' state='hidden' r:id='a'/>"
                 + "<sheet name='Class' sheetId='2' r:id='b'/></sheets></workbook>",
@@ -216,11 +247,12 @@ class GradebookTest {
             """
             <worksheet><sheetData><row r='2'><c r='A2' t='inlineStr'><is><t>SRN</t></is></c>
             <c r='B2' t='inlineStr'><is><t>Name</t></is></c><c r='C2' t='inlineStr'><is><t>Lab 1</t></is></c>
-            <c r='F2'/></row><row r='3'><c r='A3'><v>4.2E+3</v></c><c r='B3' t='inlineStr'><is><t>Åsha Rao</t></is></c>
+            <c r='F2'/></row>
+            <row r='3'><c r='A3' s='1'><v>4.2E+3</v></c><c r='B3' t='inlineStr'><is><t>Åsha Rao</t></is></c>
             <c r='C3'><f>0.1+0.2</f><v>0.30000000000000004</v></c></row></sheetData></worksheet>
             """)
         .forEach((name, xml) -> parts.put(name, xml.formatted(relations).getBytes(UTF_8)));
-    return Submissions.zip(parts);
+    return parts;
   }
 
   @Test

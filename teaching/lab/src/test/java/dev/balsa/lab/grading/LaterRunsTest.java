@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,8 +50,12 @@ class LaterRunsTest {
         "SRN,Name,Raft lab,Raft lab feedback\nS1,Asha Rao,0,nothing was handed in\nS2,Tom Berg,13,");
     room.download.clear();
     room.upload("kevin.zip", "S2", "Kevin Rao", 13);
-    assertThat(room.grade()).isEqualTo("/13");
+    assertThat(room.refusal()).contains("S1: the points '0'", "S2: the points");
+    room.list = room.reports.resolve("gradebook.csv");
+    assertThat(room.grade()).isEqualTo("0/13");
     room.decide("Kevin Rao", "decision", "S1");
+    assertThat(room.grade()).isEqualTo("0/13");
+    room.decide("the gradebook has 0", "decision", "yes");
     assertThat(room.grade()).isEqualTo("13/13");
     assertThat(room.doubts()).isOne();
     room.decide("the gradebook has 13", "decision", "yes");
@@ -69,24 +74,183 @@ class LaterRunsTest {
   }
 
   @Test
-  void exportOfAnOlderImportIsNoEntry() throws Exception {
+  void cellIsBalsasUntilItChangesToAValueThatWasNotTheLastResult() throws Exception {
     assertThat(room.grade()).isEqualTo("12/0");
     room.upload("tom.zip", "S2", "Tom Berg", 11);
-    room.type("gradebook.csv", "S1", "Raft lab", "6");
-    assertThat(room.grade()).isEqualTo("6/11");
-    assertThat(gradeWithExport("12.00", "0.00")).isEqualTo("6/11");
-    assertThat(gradeWithExport("6", "11")).isEqualTo("6/11");
-    assertThat(gradeWithExport("6", "0")).as("a person's 0").isEqualTo("6/0");
-    assertThat(room.grade()).isEqualTo("6/0");
+    assertThat(gradeWithExport("12.00", "0.00")).isEqualTo("12/11");
+    assertThat(room.grade()).as("the same export").isEqualTo("12/11");
+    assertThat(gradeWithExport("12", "11")).isEqualTo("12/11");
+    assertThat(room.doubts()).isZero();
+    assertThat(gradeWithExport("12", "0")).as("a person's 0").isEqualTo("12/0");
+    assertThat(room.changes()).containsExactly("S2: 11 to 0, because the list has this entry");
+    assertThat(room.grade()).isEqualTo("12/0");
+    assertThat(room.doubts()).isOne();
   }
 
   @Test
-  void olderValueTypedIntoTheGradebookIsAnEntry() throws Exception {
+  void zeroThatIsTypedOverALateResultIsAnEntry() throws Exception {
     room.grade();
     room.upload("tom.zip", "S2", "Tom Berg", 11);
-    room.grade();
+    assertThat(gradeWithExport("12", "0")).isEqualTo("12/11");
     room.type("gradebook.csv", "S2", "Raft lab", "0");
+    room.list = room.reports.resolve("gradebook.csv");
     assertThat(room.grade()).isEqualTo("12/0");
+    assertThat(room.doubts()).isOne();
+  }
+
+  @Test
+  void consentCanBeWithdrawnAndEndsWithItsEntry() throws Exception {
+    gradeWithExport("6", "");
+    room.decide("the gradebook has 6", "decision", "yes");
+    assertThat(room.grade()).isEqualTo("12/0");
+    assertThat(room.grade()).isEqualTo("12/0");
+    room.decide("Asha Rao,yes", "decision", "no");
+    assertThat(room.grade()).isEqualTo("6/0");
+    room.decide("Asha Rao,no", "decision", "yes");
+    assertThat(room.grade()).isEqualTo("12/0");
+    assertThat(gradeWithExport("12", "0")).isEqualTo("12/0");
+    assertThat(gradeWithExport("6", "0")).isEqualTo("6/0");
+    assertThat(room.doubts()).isOne();
+  }
+
+  @Test
+  void suggestionFollowsTheListUnlessSomeoneHasTypedInItsLine() throws Exception {
+    room.upload("late.zip", "S3", "Tom Nair", 13);
+    room.upload("later.zip", "S4", "Asha Wu", 5);
+    assertThat(room.grade()).isEqualTo("12/0");
+    assertThat(room.open())
+        .as("Asha Rao has an upload")
+        .map(List::getFirst)
+        .containsExactly("", "S2 Tom Berg");
+
+    room.decide("later.zip", "decision", "yes");
+    room.list("SRN,Name|S1,Asha Rao|S2,Tom Berg|S3,Tom Nair|S4,Asha Wu");
+    assertThat(room.grade()).as("the yes confirms nobody").isEqualTo("12//13/");
+    assertThat(room.grade()).isEqualTo("12//13/");
+    room.decide("later.zip", "decision", "");
+    assertThat(room.grade()).isEqualTo("12/0/13/5");
+    assertThat(room.doubts()).isZero();
+  }
+
+  @Test
+  void newPointsApplyToAllUploadsAndAreListed() throws Exception {
+    room.upload("tom.zip", "S2", "Tom Berg", 8);
+    room.grade();
+    assertThat(room.changes()).isEmpty();
+    room.profile = "points-quiz = 0";
+    assertThat(room.grade()).isEqualTo("3/3");
+    assertThat(room.changes())
+        .containsExactly(
+            "S1: 12 to 3, because the profile has changed, and asha.zip earns 3",
+            "S2: 8 to 3, because the profile has changed, and tom.zip earns 3");
+    Map<Path, String> files = room.files();
+    room.grade();
+    assertThat(room.err).contains("0 grades have changed");
+    assertThat(room.files()).isEqualTo(files);
+  }
+
+  @Test
+  void forgottenProfileStopsTheRun() throws Exception {
+    Map<String, byte[]> all = Map.copyOf(room.download);
+    room.grade();
+    room.profile = "";
+    assertThat(room.refusal()).contains("Pass it with --course");
+    room.download.putAll(all);
+    assertThat(room.refusal()).contains("Pass it with --course");
+    room.profile = "# the defaults";
+    assertThat(room.grade()).isEqualTo("3/0");
+    room.profile = "";
+    assertThat(room.grade()).isEqualTo("3/0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"variable = lunch", "first-value = pizza", "second-value = ramen"})
+  void profileThatAsksForOtherWorkNeedsAllDownloads(String setting) throws Exception {
+    Map<String, byte[]> onTime = Map.copyOf(room.download);
+    room.download.put("notes.pdf", new byte[1]);
+    room.grade();
+    room.profile += "\n" + setting;
+    room.upload("tom.zip", "S2", "Tom Berg", 8);
+    assertThat(room.refusal()).contains("lacks asha.zip", "all downloads");
+    room.download.putAll(Submissions.under("on time/", onTime));
+    assertThat(room.grade()).isEqualTo("12/8");
+  }
+
+  @Test
+  void pointsForCodeThatWasNotRunStopTheRun() throws Exception {
+    Map<String, byte[]> files =
+        Submissions.with(room.work("S2", "Tom Berg", 8), "MyRaft.java", "class A {}");
+    room.download.put("tom.zip", Submissions.zip(files));
+    room.grade();
+    room.profile += "\npoints-stage-1 = 5";
+    assertThat(room.refusal()).contains("lacks tom.zip");
+  }
+
+  @Test
+  void decisionsOutlastANewLabel() throws Exception {
+    gradeWithExport("6", "");
+    room.decide("the gradebook has 6", "decision", "no");
+    room.decide("S2 Tom Berg", "points", "2");
+    room.profile += "\npoints-label = Raft lab 4";
+    room.list("SRN,Name,Raft lab 4|S1,Asha Rao,6|S2,Tom Berg,0");
+    assertThat(room.grade()).isEqualTo("6/2");
+    assertThat(room.doubts()).isZero();
+  }
+
+  @Test
+  void lateCopyIsADoubtForBothAndChangesNoGrade() throws Exception {
+    room.list("Student,ID,SIS User ID,Section|\"Rao, Asha\",11,S1,A|\"Berg, Tom\",12,S2,A");
+    byte[] archive = room.download.remove("asha.zip");
+    room.download.put("raoasha_11_91_a.zip", archive);
+    assertThat(room.grade()).isEqualTo("12/0");
+    room.decide("raoasha", "decision", "yes");
+    room.download.put("bergtom_LATE_12_92_a.zip", archive);
+    assertThat(room.grade()).isEqualTo("12/0");
+    assertThat(room.open()).map(List::getFirst).containsExactly("S1 Rao, Asha", "S2 Berg, Tom");
+
+    assertThat(room.column("gradebook.csv", "Raft lab feedback"))
+        .containsExactly("", "nothing was handed in");
+
+    room.decide("submitted by S1", "extra points", "-1");
+    room.decide("submitted by S2", "decision", "yes");
+    room.decide("submitted by S1", "decision", "no");
+    assertThat(room.grade()).isEqualTo("12/8");
+    assertThat(room.doubts()).isZero();
+    assertThat(room.column("gradebook.csv", "Raft lab feedback"))
+        .containsExactly("", "the same run was submitted by S1");
+  }
+
+  @Test
+  void studentWhoLeavesTheListIsAChange() throws Exception {
+    room.grade();
+    room.list("SRN,Name|S2,Tom Berg");
+    assertThat(room.grade()).isEqualTo("0");
+    assertThat(room.changes())
+        .containsExactly("S1: 12 to none, because the list no longer has this student");
+  }
+
+  @Test
+  void laterUploadMayShowWhichColumnHasTheNumbers() throws Exception {
+    room.list("Name,Username,Student ID|Asha Rao,ar,S11|Tom Berg,tb,S2|An Wu,aw,S3");
+    room.grade();
+    room.decide("no row has", "decision", "yes");
+    assertThat(room.grade()).isEqualTo("12/0/0");
+    room.upload("tom.zip", "S2", "Tom Berg", 8);
+    assertThat(room.grade()).isEqualTo("12/8/0");
+    assertThat(room.doubts()).isZero();
+  }
+
+  @Test
+  void totalOutOfRangeIsReported() throws Exception {
+    room.grade();
+    room.decide("S1 Asha Rao", "extra points", "1");
+    room.grade();
+    assertThat(room.err).doesNotContain("outside");
+    room.decide("S1 Asha Rao", "extra points", "1.5");
+    room.decide("S2 Tom Berg", "extra points", "-1");
+    assertThat(room.grade()).isEqualTo("13.5/-1");
+    assertThat(room.err)
+        .contains("S1: the total 13.5 is outside 0 to 13", "S2: the total -1 is outside");
   }
 
   @ParameterizedTest

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,11 +43,18 @@ class MatchingTest {
           Meena Iyer_1_assignsubmission_file/a.zip     ! 9  ! Meena S Iyer  ! //
           Meena S Iyer_1_assignsubmission_file/a.zip   ! 8  ! Meena         ! 0/0/5
           Meena Iyer_1_assignsubmission_file/a.zip     ! 7  ! Tom Berg      ! //
-          Tommy Berg_1_assignsubmission_file/a.zip     ! 7  ! Tom Berg      ! 5/0/0
+          Tommy Berg_1_assignsubmission_file/a.zip     ! 7  ! Tom Berg      ! //
+          Group 1_1_assignsubmission_file/a.zip        ! 7  ! Tom Erik Berg ! //
+          Participant_1_assignsubmission_file/a.zip    ! 7  ! Tom Berg      ! 5/0/0
+          Tom Erik Berg_1_assignsubmission_file/a.zip  ! 77 ! Nickname      ! 5/0/0
+          Guest_7_assignsubmission_file/a.zip          ! 77 ! Tom Berg      ! //
+          group1_1_1_a.zip                             ! 7  ! Tom Erik Berg ! //
+          Lab_guest_attempt_2026-01-05-10-00-00_a.zip  ! 7  ! Tom Erik Berg ! //
+          1-2 - Tommy - Jan 5, 2026 1000 AM/a.zip      ! 7  ! Tom Berg      ! 5/0/0
           Tommy Berg_1_assignsubmission_file/a.zip     ! 77 ! Tom Berg      ! //
           bergtomerik_8_1_a.zip                        ! 77 ! Nickname      ! 5/0/0
           Lab_miyer_attempt_2026-01-05-10-00-00_a.zip  ! 77 ! Nickname      ! 0/5/0
-          Lab_meenaiyer_attempt_2026-01-05-10-00-00_a.zip ! 77 ! Nickname   ! //
+          Lab_meenaiyer_attempt_2026-01-05-10-00-00_a.zip ! 77 ! Meena      ! //
           1-2 - Meena S Iyer - Jan 5, 2026 1000 AM/a.zip ! 77 ! Nickname    ! 0/0/5
           """)
   void accountOrNumberAndNameDecide(String path, String number, String name, String points)
@@ -68,6 +76,80 @@ class MatchingTest {
     assertThat(room.grade()).isEqualTo("/5/");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '!',
+      textBlock =
+          """
+          Student,ID,SIS User ID,Section|"O'Neil-Wu, Zoë",1,7,A|"Li, Jo",2,8,A ! oneilwuzoë_1_9_a.zip ! 5/0
+          Student,ID,SIS User ID,Section|"O'Neil-Wu, Zoë",1,7,A|"Li, Jo",2,8,A ! labgroup1_1_9_a.zip  ! /
+          Student,ID,SIS User ID,Section|"O'Neil-Wu, Zoë",1,7,A|"Li, Jo",2,8,A ! oneilwuzoë_3_9_a.zip ! /
+          Identifier,Full name|Participant 1,Zoë O'Neil|Participant 2,Jo Li ! Zoë ONeil_1_assignsubmission_/a.zip ! 5/0
+          Identifier,Full name|Participant 1,Zoë O'Neil|Participant 2,Jo Li ! Group 4_2_assignsubmission_/a.zip   ! /
+          Identifier,Full name|Participant 1,Zoë O'Neil|Participant 2,Jo Li ! Zoë ONeil_3_assignsubmission_/a.zip ! /
+          ID number,Full name|7,Zoë O'Neil|3,Jo Li                          ! Zoë ONeil_3_assignsubmission_/a.zip ! 5/0
+          """)
+  void idAndNameOfAnAccountMustAgree(String list, String path, String points) throws Exception {
+    Classroom room = new Classroom(directory, list);
+    room.upload(path, "7", "Zoë", 5);
+    assertThat(room.grade()).isEqualTo(points);
+    assertThat(room.doubts()).isEqualTo(points.equals("/") ? 1 : 0);
+  }
+
+  @Test
+  void accountThatFitsARowWithholdsZeros() throws Exception {
+    Classroom room = new Classroom(directory, "Student,ID,SIS User ID,Section|Jo Li,1,S1,A");
+    room.upload("group_1_9_a.zip", "77", "Nickname", 5);
+    assertThat(room.grade()).isEmpty();
+  }
+
+  @Test
+  void classmatesOtherRunInAnAccountIsADoubt() throws Exception {
+    Classroom room = new Classroom(directory, LIST);
+    room.upload("Tom Erik Berg_1_assignsubmission_file/a.zip", "7", "Tom Berg", 5);
+    room.upload("Meena Iyer_2_assignsubmission_file/a.zip", "7", "Tom Berg", 6);
+    assertThat(room.grade()).isEqualTo("5//");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '!',
+      textBlock =
+          """
+          9  ! Meena S Iyer  ! 0/5/6 ! 0
+          9  ! Meena         ! 0/5/6 ! 0
+          99 ! Meena S Iyer  ! //    ! 2
+          9  ! Tom Berg      ! //    ! 2
+          8  ! Meena Iyer    ! //    ! 2
+          """)
+  void nameMayFitAnotherRowThatHasItsOwnUpload(
+      String number, String name, String points, int doubts) throws Exception {
+    Classroom room = new Classroom(directory, LIST);
+    room.upload("a.zip", "8", "Meena Iyer", 5);
+    room.upload("b.zip", number, name, 6);
+    assertThat(room.grade()).isEqualTo(points);
+    assertThat(room.doubts()).isEqualTo(doubts);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Tom Berg,6/0/0,0", "Tom,//,2", "Tom Nair,//,2", "Meena S Iyer,5//,1"})
+  void secondRunWithTheNumberNeedsTheSameName(String name, String points, int doubts)
+      throws Exception {
+    Classroom room = new Classroom(directory, LIST);
+    room.upload("a.zip", "7", "Berg, Tom", 5);
+    room.upload("b.zip", "7", name, 6);
+    assertThat(room.grade()).isEqualTo(points);
+    assertThat(room.doubts()).isEqualTo(doubts);
+  }
+
+  @Test
+  void nameMayBeCorrectedInTheSameRun() throws Exception {
+    Classroom room = new Classroom(directory, LIST);
+    room.upload("a.zip", "7", "Tom", 5);
+    room.uploadCopy("a (1).zip", "7", "Tom Berg", 6);
+    assertThat(room.grade()).isEqualTo("6/0/0");
+  }
+
   @Test
   void twoAccountsNeverShareARow() throws Exception {
     Classroom room = new Classroom(directory, LIST);
@@ -82,7 +164,7 @@ class MatchingTest {
   @Test
   void namesakesAccountCannotNameAThirdStudent() throws Exception {
     Classroom room = new Classroom(directory, "ID,Name|1,Jo Li|2,Jo Li|3,An Wu");
-    room.upload("Jo Li_1_assignsubmission_file/a.zip", "3", "An Wu", 5);
+    room.upload("1-2 - Jo Li - Jan 5, 2026 1000 AM/a.zip", "3", "An Wu", 5);
     assertThat(room.grade()).isEqualTo("//");
   }
 
@@ -147,16 +229,26 @@ class MatchingTest {
   }
 
   @Test
-  void otherFilesFollowTheAccountOrAreDoubts() throws Exception {
-    Classroom room = new Classroom(directory, LIST);
-    room.upload("Tommy_1_assignsubmission_file/a.zip", "7", "Tom Berg", 5);
-    room.download.put("Tommy_1_assignsubmission_file/a.pdf", new byte[1]);
-    room.download.put("index.html", new byte[1]);
-    assertThat(room.grade()).isEqualTo("5/0/0");
+  void otherFileIsNoDoubtButIsNamedIfItsStudentHasNoArchive() throws Exception {
+    Classroom room = new Classroom(directory, LIST + "|10,awu,An,Wu");
+    room.upload("a.zip", "7", "Tom Berg", 5);
+    for (String path :
+        List.of(
+            "Berg, Tom Erik(7)/comments.txt",
+            "Lab 4 - Meena Iyer.pdf",
+            "Meena S Iyer_1_assignsubmission_file/a.rar",
+            "A_10_Ann_E4.7z",
+            "index.html")) {
+      room.download.put(path, new byte[1]);
+    }
+    assertThat(room.grade()).isEqualTo("5/0/0/0");
+    assertThat(room.doubts()).isZero();
+    assertThat(room.err)
+        .contains("8: no archive, but Lab 4 - Meena Iyer.pdf")
+        .contains("9: no archive", "10: no archive", "  index.html")
+        .doesNotContain("comments.txt");
 
-    room.upload("b.zip", "9", "Meena S Iyer", 6);
-    room.download.put("lab.rar", new byte[1]);
-    assertThat(room.grade()).isEqualTo("5//6");
-    assertThat(room.doubts()).isOne();
+    room.upload("b.zip", "88", "Meena Iyer", 6);
+    assertThat(room.grade()).as("a PDF does not justify a 0").isEqualTo("5///");
   }
 }

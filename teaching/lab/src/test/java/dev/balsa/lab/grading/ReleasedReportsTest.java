@@ -30,5 +30,38 @@ class ReleasedReportsTest {
     assertThat(room.text("gradebook.csv")).contains("Asha Rao,12.5,Clear answers|");
     assertThat(room.text("class.html")).contains("9/10", "Answer of run 7.");
     assertThat(room.text("S1.report.html")).contains("asha (1).zip");
+    assertThat(room.changes()).singleElement().asString().startsWith("S8: none to 0");
+    assertThat(room.grade()).isEqualTo("12.5/7/9/5/11/11/2/0");
+  }
+
+  @Test
+  void storedSuggestionCreditsNobody() throws Exception {
+    room.list(Files.readString(room.list).replace('\n', '|') + "S9,Omar Khan,");
+    assertThat(room.grade()).isEqualTo("12.5/7/9/5/11/11/2/0/13");
+    assertThat(room.doubts()).isZero();
+  }
+
+  @Test
+  void nextProfileIsAdoptedUnlessItWasForgotten() throws Exception {
+    room.profile = "";
+    assertThat(room.refusal()).contains("Pass it with --course");
+    room.profile = "points-label = Raft lab 5\nvariable = lunch\npoints-quiz = 20";
+    room.list(Files.readString(room.list).replace("lab 4", "lab 5"));
+    assertThat(room.grade()).as("Meena's consent was for 9").isEqualTo("21.5/11/6/5/19/19/2/0");
+    room.profile = "points-label = Raft lab 5";
+    assertThat(room.refusal()).contains("all downloads");
+  }
+
+  @Test
+  void pointsOfTheUploadsShowThatAProfileWasForgotten() throws Exception {
+    Path record = room.reports.resolve("record/results.json");
+    Files.writeString(record, Files.readString(record).replace("Raft lab 4", "Raft lab"));
+    Files.delete(room.reports.resolve("gradebook.csv"));
+    room.list(Files.readString(room.list).replace("Raft lab 4", "Raft lab"));
+    room.profile = "";
+    assertThat(room.refusal()).contains("Pass it with --course");
+
+    Files.writeString(record, Files.readString(record).replaceAll("(\"others\":)[\\d.]+", "$10.0"));
+    assertThat(room.grade()).startsWith("3.5/3/");
   }
 }
