@@ -161,7 +161,7 @@ final class Membership implements PartitionMembership, RecipeContext.Participant
             .limit(Math.max(0, share.size() - claims.size()))
             .filter(each -> !claims.contains(each))
             .toList();
-    if (tasks.areAllFailing(failuresToLeave(room))) {
+    if (isSick(room)) {
       leaveForAPause();
     } else if (idle.size() > room) {
       await(claims.release(idle.subList(room, idle.size())));
@@ -176,11 +176,13 @@ final class Membership implements PartitionMembership, RecipeContext.Participant
     }
   }
 
-  private int failuresToLeave(int room) {
-    if (room > 0) {
-      return FAILURES_OF_PARTIAL_SHARE;
+  private boolean isSick(int room) {
+    if (room == 0 && absences != null && !absences.isOver()) {
+      // The streaks began after the return. Tasks that are slow to fail rarely do so together.
+      return tasks.areAllFailing(_ -> true);
     }
-    return absences == null || absences.isOver() ? FAILURES_OF_FULL_SHARE : 1;
+    int times = room > 0 ? FAILURES_OF_PARTIAL_SHARE : FAILURES_OF_FULL_SHARE;
+    return tasks.areAllFailing(streak -> streak.count() >= times && streak.isRecent());
   }
 
   private void leaveForAPause() {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -107,13 +108,13 @@ final class PartitionTasks {
     return callers.findAny().map(run -> run.hold).orElse(null);
   }
 
-  /** Returns whether there are tasks, and each has recently failed for at least the nth time. */
-  synchronized boolean areAllFailing(int times) {
+  /** Returns whether there are tasks, and each has a streak of failures that passes a test. */
+  synchronized boolean areAllFailing(Predicate<FailureStreak> test) {
     List<Run> started = kept.values().stream().filter(run -> !run.isWaiting()).toList();
     return !started.isEmpty()
         && started.stream()
             .map(run -> streaks.get(run.partition))
-            .allMatch(streak -> streak != null && streak.count() >= times && streak.isRecent());
+            .allMatch(streak -> streak != null && test.test(streak));
   }
 
   /** The calls of the task with one hold, and the pauses between them. */

@@ -12,6 +12,7 @@ import dev.balsa.recipes.PartitionGroup;
 import dev.balsa.recipes.PartitionMembership;
 import dev.balsa.recipes.PartitionTask;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -155,6 +156,24 @@ class PartitionFailuresTest {
     assertThat(secondsBetweenFailures()).containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 60L);
     assertThat(owners(2)).isEqualTo(Map.of(0, "healthy", 1, "sick"));
     assertThat(sick.failing()).isEmpty();
+  }
+
+  @Test
+  @FaultsTest
+  void theAbsencesGrowAlsoIfTheTasksFailAtDifferentTimes() {
+    join(
+        "sick",
+        2,
+        (partition, hold) -> {
+          balsa.sleep(ofSeconds(partition == 0 ? 19 : 30));
+          fail(partition, hold);
+        });
+    cluster.advance(ofSeconds(240));
+
+    assertThat(warnings())
+        .filteredOn(line -> line.contains("leaving"))
+        .map(line -> line.substring(line.indexOf(" for ")))
+        .startsWith(" for 4 s", " for 8 s", " for 16 s");
   }
 
   @Test
