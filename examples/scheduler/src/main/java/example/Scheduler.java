@@ -67,7 +67,7 @@ final class Scheduler {
   /** Runs for each shard of this worker, until the shard must move and Balsa interrupts it. */
   private void consume(int shard, Hold hold) throws InterruptedException {
     LOG.log(INFO, "{0} has the shard {1}", name, shard);
-    while (true) {
+    while (hold.isHeld()) { // a handler may hide the interrupt
       Delivery<String> job = jobs(balsa, shard).receive();
       try (job) { // closing a job that is not done retries it after 1, 2, 4, ... seconds
         process(job, hold);

@@ -121,6 +121,29 @@ class SchedulerTest {
   }
 
   @Test
+  void workerStopsAfterTheLossOfItsShardEvenIfTheHandlerHidesTheInterrupt() {
+    workers.values().forEach(Balsa::close);
+    Balsa worker = cluster.client();
+    Scheduler.start(
+        worker,
+        "worker",
+        (job, attempt) -> {
+          try {
+            worker.sleep(ofSeconds(attempt == 1 ? 60 : 0));
+          } catch (InterruptedException interrupt) {
+            throw new IllegalStateException(interrupt);
+          }
+        });
+    Scheduler.submit(observer, "job");
+    cluster.advance(ofSeconds(1));
+    cluster.isolate(worker);
+    cluster.advance(ofSeconds(15));
+    cluster.heal();
+    cluster.advance(ofSeconds(30));
+    assertEquals(List.of(new Scheduler.Result("job", "worker", true)), results());
+  }
+
+  @Test
   void closedWorkerHandsOverAtOnce() {
     workers.get("a").close();
     cluster.advance(ofSeconds(1));
