@@ -53,14 +53,16 @@ public interface DistributedCounter {
    * entry of a map}. No addition changes a time to live that the counter already has. {@link #set}
    * and {@link #compareAndSet} make a counter permanent.
    *
+   * <p>Outside a transaction, a permanent counter gets the time to live just before the addition,
+   * and keeps it if the cluster then becomes unavailable.
+   *
    * @param delta the amount, which may be negative
    * @param timeToLive the minimum lifetime of a counter that has none; positive and at most 100
    *     years
    * @return the new value
    * @throws IllegalArgumentException if the time to live is out of range
    * @throws dev.balsa.exception.RejectedException with the reason {@code FAILED_PRECONDITION} if
-   *     the sum overflows or the stored value is not a number, or {@code CONFLICT} if other writes
-   *     keep changing a permanent counter until the request timeout
+   *     the sum overflows or the stored value is not a number
    */
   long addAndGet(long delta, Duration timeToLive);
 

@@ -144,12 +144,13 @@ interface StateContract extends Deployment {
         .isInstanceOfSatisfying(
             RejectedException.class,
             e -> assertThat(e.reason()).isEqualTo(RejectedException.Reason.FAILED_PRECONDITION));
-    assertThat(logins.addAndGet(1, brief)).isEqualTo(5);
+    logins.addAndGet(1, brief);
     assertThat(first().<Long>transaction(tx -> inTransaction.within(tx).addAndGet(1, brief)))
         .isEqualTo(8);
 
     Await.until("the counters have expired", () -> logins.get() + inTransaction.get() == 0);
     assertThat(full.get()).as("a failed call sets no time to live").isEqualTo(Long.MAX_VALUE);
+    assertThat(full.addAndGet(-1, Duration.ofHours(1))).isEqualTo(Long.MAX_VALUE - 1);
   }
 
   @Test

@@ -8,7 +8,6 @@ import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RangeRequest;
@@ -65,7 +64,7 @@ sealed interface CompareAndSwap {
   /**
    * Decides what to write.
    *
-   * @throws KvException if the store would reject the request in this state
+   * @throws dev.balsa.kv.requests.KvException if the store would reject the request in this state
    */
   Plan plan(TxnResponse state);
 

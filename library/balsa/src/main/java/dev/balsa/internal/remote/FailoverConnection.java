@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class FailoverConnection {
   private static final System.Logger LOG = AsyncLogger.of(FailoverConnection.class);
 
+  /** A fifth of a short lease is too little for a slow link. */
+  private static final int RENEWAL_MILLIS_MIN = 700;
+
   /** One attempt of a call. */
   @FunctionalInterface
   interface Call<T> {
@@ -82,7 +85,7 @@ final class FailoverConnection {
     this.threads = threads;
     this.loop = loop;
     this.timeoutMillis = settings.requestTimeoutMillis();
-    this.renewalTimeoutMillis = settings.leaseSeconds() * 1000 / 5;
+    this.renewalTimeoutMillis = Math.max(settings.leaseSeconds() * 1000 / 5, RENEWAL_MILLIS_MIN);
     this.calls = new FailureDetector(timeoutMillis / 4);
     this.renewals = new FailureDetector(renewalTimeoutMillis);
   }

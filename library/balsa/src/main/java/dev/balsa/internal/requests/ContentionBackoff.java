@@ -112,7 +112,7 @@ public final class ContentionBackoff {
     // Only a renewal can look for a lease without being rejected.
     CompletableFuture<Boolean> found =
         backend.renew(signalId(key)).handle((seconds, failure) -> failure == null && seconds > 0);
-    // etcd's proxy takes up to half a second for a renewal, however fast it is otherwise.
+    // The write has succeeded, so a slow renewal must not hold up its caller.
     long waitNanos = Math.clamp(4 * attemptNanos, SIGNAL_WAIT_NANOS_MIN, SIGNAL_WAIT_NANOS_MAX);
     return new Steps.Wait(threads, found, waitNanos)
         .as(isDone -> {

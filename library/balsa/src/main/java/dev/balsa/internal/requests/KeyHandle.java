@@ -107,14 +107,13 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
 
   /** Gives the key a time to live without sending its value. The result is whether it exists. */
   public KeyWrite<Boolean> setTimeToLive(Duration timeToLive) {
-    PutRequest move = new PutRequest(key, Bytes.EMPTY, 0, false, /* ignoreValue= */ true, false);
-    return putIf(exists(), move, timeToLive, List.of()).as(TxnResponse::succeeded);
+    return putIf(List.of(exists()), moving(), timeToLive, List.of()).as(TxnResponse::succeeded);
   }
 
   /** Adds to a number, which gets a time to live unless it has one, and returns the sum. */
   public long add(long delta, Duration timeToLive) {
     long deadlineNanos = requests.cluster().deadlineNanos();
-    Expiry expiry = new Expiry.After(timeToLive);
+    PutRequest first = PutRequest.of(key, Bytes.utf8(Long.toString(delta)));
     List<RequestOp> addIfExpiring =
         List.of(
             new TxnRequest(
@@ -123,7 +122,7 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
                 List.of(RangeRequest.of(key))));
     while (true) {
       TxnResponse created =
-          putIf(Compare.absent(key), puttingNumber(delta), timeToLive, addIfExpiring).await();
+          putIf(List.of(Compare.absent(key)), first, timeToLive, addIfExpiring).await();
       if (created.succeeded()) {
         return delta;
       }
@@ -131,19 +130,16 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
       if (added.succeeded()) {
         return added.responses().getFirst().as(AddResponse.class).sum();
       }
-      // One write cannot both add to a key and change its lease.
-      KeyValue permanent = pair(added);
-      long sum;
       try {
-        sum = sum(permanent, delta);
+        long _ = sum(pair(added), delta);
       } catch (KvException impossible) {
         throw Failures.convert(impossible, ErrorContext.of(key));
       }
-      PutRequest put = puttingNumber(sum);
-      if (writing(put, expiry, attempt(permanent, put, expiry)).await().succeeded()) {
-        return sum;
-      }
       requests.cluster().rejectConflictAfter(deadlineNanos, key);
+      // One write cannot both add to a key and change its lease, and a conditional put of the sum
+      // would lose for as long as others keep adding.
+      Compare isPermanent = Compare.of(key, Compare.Target.LEASE, Compare.Relation.EQUAL, 0);
+      putIf(List.of(exists(), isPermanent), moving(), timeToLive, List.of()).await();
     }
   }
 
@@ -160,17 +156,16 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
     }
   }
 
-  private PutRequest puttingNumber(long number) {
-    return PutRequest.of(key, Bytes.utf8(Long.toString(number)));
+  /** Returns a put that changes only the lease. */
+  private PutRequest moving() {
+    return new PutRequest(key, Bytes.EMPTY, 0, false, /* ignoreValue= */ true, false);
   }
 
   private KeyWrite<TxnResponse> putIf(
-      Compare condition, PutRequest put, Duration timeToLive, List<RequestOp> otherwise) {
+      List<Compare> conditions, PutRequest put, Duration timeToLive, List<RequestOp> otherwise) {
     Expiry expiry = new Expiry.After(timeToLive);
     Function<RequestOp, Steps<TxnResponse>> write =
-        op ->
-            requests.write(
-                new TxnRequest(List.of(condition), List.of(op), otherwise), TxnResponse.class);
+        op -> requests.write(new TxnRequest(conditions, List.of(op), otherwise), TxnResponse.class);
     return writing(put, expiry, expiring(put, expiry, write));
   }
 

@@ -8,14 +8,18 @@ import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
+import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.SeededClusters;
+import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -97,6 +101,28 @@ class ExpirySeedsTest {
           .isNotEmpty()
           .containsAll(expiring);
     }
+  }
+
+  @Test
+  @BalsaTest
+  void anAdditionWithATimeToLiveSucceedsBesideBusyPlainOnes(TestCluster cluster) {
+    DistributedCounter plain = cluster.member(1).counter("busy");
+    plain.set(100);
+    AtomicBoolean isOver = new AtomicBoolean();
+    for (int i = 0; i < 4; i++) {
+      var _ =
+          cluster
+              .member(1)
+              .runAsync(() -> {
+                while (!isOver.get()) {
+                  plain.add(1);
+                }
+              });
+    }
+    assertThat(cluster.member(2).counter("busy").addAndGet(1, ofSeconds(20))).isGreaterThan(100);
+    isOver.set(true);
+    cluster.advance(ofSeconds(25));
+    assertThat(plain.get()).isZero();
   }
 
   @ParameterizedTest
