@@ -173,12 +173,9 @@ final class RegisteredKey {
     setLeases(Stream.concat(leases.stream(), Stream.of(lease)).distinct().toList());
     // The value is not needed, but etcd may omit the lease from a read without values.
     RangeRequest read = RangeRequest.of(key);
-    // This read never runs, but a user who may not watch the map is rejected before it has a key.
-    TxnRequest mayWatch = new TxnRequest(List.of(), List.of(), List.of(map.range()));
     return send(
             lease,
-            new TxnRequest(
-                List.of(condition), List.of(put, read.withoutValues()), List.of(read, mayWatch)))
+            new TxnRequest(List.of(condition), List.of(put, read.withoutValues()), List.of(read)))
         .as(response -> {
           if (!response.succeeded()) {
             return onFound(KeyHandle.first(RecipeContext.range(response, 0)));
@@ -224,16 +221,12 @@ final class RegisteredKey {
   }
 
   private Steps<TxnResponse> send(GrantedLease lease, TxnRequest request) {
-    Steps<TxnResponse> response = send(request);
+    Steps<Response> response = send(request);
     return Steps.deferred(() -> Steps.done(lease.use(response::await).as(TxnResponse.class)));
   }
 
-  private Steps<TxnResponse> send(TxnRequest request) {
+  private Steps<Response> send(TxnRequest request) {
     CompletableFuture<Response> response = map.context.requests().send(request);
-    return map.context
-        .requests()
-        .result(() -> response)
-        .about(request)
-        .as(done -> map.onResponse(done.as(TxnResponse.class)));
+    return map.context.requests().result(() -> response).about(request);
   }
 }

@@ -3,18 +3,20 @@ package dev.balsa.internal.registration;
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.holds.GrantedLease;
 import dev.balsa.internal.holds.KeyCache;
 import dev.balsa.internal.holds.RecipeContext;
 import dev.balsa.internal.requests.KeyHandle;
+import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.Retries;
 import dev.balsa.internal.requests.Steps;
 import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.internal.threads.RetriedCode;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.RangeResponse;
-import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.Registration;
 import java.time.Duration;
@@ -51,9 +53,6 @@ public final class RegisteredKeys extends KeyCache {
 
   /** Whether the cluster failed to answer the last batch, so that new keys do not wait for it. */
   private boolean isUnavailable;
-
-  /** The lowest revision of any response. Only the current task uses it. */
-  private long firstRevision = Long.MAX_VALUE;
 
   private RegisteredKeys(RecipeContext context, Bytes prefix) {
     super(context, RangeRequest.prefix(prefix).withoutValues());
@@ -211,7 +210,7 @@ public final class RegisteredKeys extends KeyCache {
       if (owner == null) {
         responses.add(key.sendDeletion());
       } else {
-        lease = lease == null ? obtainLease() : lease;
+        lease = lease == null ? prepare() : lease;
         responses.add(key.sendWrite(owner, lease));
       }
     }
@@ -229,23 +228,17 @@ public final class RegisteredKeys extends KeyCache {
         }
       }
     }
-    if (firstRevision != Long.MAX_VALUE) {
-      // The writes find the state of their keys, so the watch may start at any earlier revision.
-      long before = Math.max(1, firstRevision - 1);
-      offer(before, new RangeResponse(before, List.of(), false, 0));
-    }
     return retried;
   }
 
-  /** Records the response to a write, and returns it. */
-  TxnResponse onResponse(TxnResponse response) {
-    firstRevision = Math.min(firstRevision, response.revision());
-    return response;
-  }
-
-  /** Returns a supplier of the lease, which throws if none could be obtained. */
-  private Supplier<GrantedLease> obtainLease() {
+  /** Starts the watch and obtains a lease. The result throws if one of these has failed. */
+  private Supplier<GrantedLease> prepare() {
     try {
+      if (revision() == 0) {
+        // The writes find the state of their keys, so the watch may start at any earlier revision.
+        long revision = readRevision();
+        offer(revision, new RangeResponse(revision, List.of(), false, 0));
+      }
       GrantedLease lease = context.lease().get();
       return () -> lease;
     } catch (RuntimeException failure) {
@@ -253,6 +246,21 @@ public final class RegisteredKeys extends KeyCache {
         throw failure;
       };
     }
+  }
+
+  /**
+   * Reads a recent revision, and rejects a user who may not watch the map before it has a key. A
+   * server checks the permissions for both branches, so the map itself need not be read. The writes
+   * must not name the map, because on etcd, each would then wait for all earlier ones.
+   */
+  private long readRevision() {
+    Requests requests = context.requests();
+    TxnRequest mayWatch = new TxnRequest(List.of(), List.of(), List.of(range()));
+    return requests
+        .reading(() -> requests.backend().read(mayWatch, new ReadMode.AtLeast(0)))
+        .about(range())
+        .await()
+        .revision();
   }
 
   /** Wakes the callers that wait for a key, unless it needs another write. */

@@ -155,10 +155,10 @@ class RequestCountsTest {
   @Test
   void registration() {
     first.map().register("key", "value").close();
-    assertThat(counts()).isEqualTo(new Counts(2, 0, 0));
+    assertThat(counts()).isEqualTo(new Counts(2, 1, 0));
 
     var _ = first.map().register("key", "value");
-    assertThat(counts()).as("one that lasts").isEqualTo(new Counts(1, 0, 1));
+    assertThat(counts()).as("one that lasts").isEqualTo(new Counts(1, 1, 1));
   }
 
   @Test

@@ -107,7 +107,7 @@ class WaitersTest {
     List<Registration<String>> all =
         IntStream.range(0, 300).mapToObj(i -> map.register("k" + i, "v")).toList();
     cluster.advance(ofSeconds(5));
-    assertThat(work).containsEntry(Work.WATCHES, 1L).containsEntry(Work.REQUESTS, 300L);
+    assertThat(work).containsEntry(Work.WATCHES, 1L).containsEntry(Work.REQUESTS, 301L);
 
     instance.meter.dropEvents();
     map.clear();
