@@ -99,7 +99,8 @@ public final class DequeRecipe<T> implements DistributedDeque<T> {
     if (end == null) {
       return null;
     }
-    T value = requests.cluster().backoff().isBusy(prefix) ? null : tryRemove(end, order);
+    boolean isBusy = requests.cluster().backoff().isBusy(prefix, /* isTransaction= */ false);
+    T value = isBusy ? null : tryRemove(end, order);
     return value == null ? pollInTurn(order, deadlineNanos) : value;
   }
 

@@ -46,10 +46,12 @@ public final class ContentionBackoff {
    * the oldest call keeps advancing.
    *
    * The lines cannot deadlock. Each key has its own, and the function of compute, which runs while
-   * its call is first in line, cannot update another key (see RetriedCode), nor can the body of a
-   * transaction. It can only wait for an ID generator, whose calls wait for no further line. A
-   * function that waits for the application's own locks delays other calls on its key until their
-   * deadlines.
+   * its call is first in line, cannot update another key (see RetriedCode). It can only wait for an
+   * ID generator, whose calls wait for no further line. A function that waits for the application's
+   * own locks delays other calls on its key until their deadlines.
+   *
+   * Transactions have lines of their own, so that a body never delays a compute. A transaction joins
+   * one after a conflict, and for one attempt at a time (see Transactions).
    */
 
   /** Keys that share a slot forget each other's wins, which affects only fairness. */
@@ -86,7 +88,9 @@ public final class ContentionBackoff {
    * The calls on each key. The first has the permit, and its future says whether it has skipped the
    * others, which are in order of arrival. Guarded by this.
    */
-  private final Map<Bytes, SequencedSet<CompletableFuture<Boolean>>> lines = new HashMap<>();
+  private final Map<LineId, SequencedSet<CompletableFuture<Boolean>>> lines = new HashMap<>();
+
+  private record LineId(Bytes key, boolean isOfTransactions) {}
 
   /**
    * The last successful write of this process in a slot.
@@ -137,40 +141,41 @@ public final class ContentionBackoff {
    * Waits until the earlier calls of this process on a key have ended. The steps are rejected if
    * the deadline passes or the thread is interrupted first.
    */
-  public Steps<Permit> acquire(Bytes key, long deadlineNanos) {
+  Steps<Permit> acquire(Bytes key, boolean isTransaction, long deadlineNanos) {
     // A wait that throws would leave this call in line forever.
     NonBlocking.check();
-    CompletableFuture<Boolean> first = enter(key);
+    LineId id = new LineId(key, isTransaction);
+    CompletableFuture<Boolean> first = enter(id);
     Steps<Boolean> wait =
         first.isDone()
             ? Steps.done(true)
             : new Steps.Wait(threads, first, deadlineNanos - threads.nanos());
     return wait.then(isFirst -> {
       if (!isFirst) {
-        leave(key, first, /* hasDeclined= */ false);
+        leave(id, first, /* hasDeclined= */ false);
         throw new RejectedException(
             Thread.currentThread().isInterrupted() ? Reason.INTERRUPTED : Reason.CONFLICT,
             "stopped waiting for earlier updates of this instance; it is safe to retry"
                 + ErrorContext.of(key));
       }
-      return pause(key).as(over -> new Permit(hasDeclined -> leave(key, first, hasDeclined)));
+      return pause(key).as(over -> new Permit(hasDeclined -> leave(id, first, hasDeclined)));
     });
   }
 
   /** Returns a permit without waiting, for a call that does not know its key in advance. */
   public Permit immediatePermit() {
-    return new Permit(null);
+    return new Permit(_ -> {});
   }
 
-  /** Returns whether a call of this process has the permit of a key. */
-  public synchronized boolean isBusy(Bytes key) {
-    return lines.containsKey(key);
+  /** Returns whether a call of this process would have to wait for its turn on a key. */
+  public synchronized boolean isBusy(Bytes key, boolean isTransaction) {
+    return lines.containsKey(new LineId(key, isTransaction));
   }
 
   /** Returns a future that completes when the caller is first in line. */
   @SuppressWarnings("UndefinedEquals") // The set compares futures by identity.
-  private synchronized CompletableFuture<Boolean> enter(Bytes key) {
-    var line = lines.computeIfAbsent(key, absent -> new LinkedHashSet<>());
+  private synchronized CompletableFuture<Boolean> enter(LineId id) {
+    var line = lines.computeIfAbsent(id, absent -> new LinkedHashSet<>());
     CompletableFuture<Boolean> first = new CompletableFuture<>();
     line.add(first);
     line.getFirst().complete(false);
@@ -179,11 +184,11 @@ public final class ContentionBackoff {
 
   @SuppressWarnings("CollectionUndefinedEquality") // The line compares futures by identity.
   private synchronized void leave(
-      Bytes key, CompletableFuture<Boolean> first, boolean hasDeclined) {
-    var line = Objects.requireNonNull(lines.get(key));
+      LineId id, CompletableFuture<Boolean> first, boolean hasDeclined) {
+    var line = Objects.requireNonNull(lines.get(id));
     line.remove(first);
     if (line.isEmpty()) {
-      lines.remove(key);
+      lines.remove(id);
     } else if (hasDeclined && !first.join()) {
       line.addFirst(line.getLast());
       line.getFirst().complete(true);
@@ -205,20 +210,26 @@ public final class ContentionBackoff {
 
   /** One read-modify-write call, including its retries. */
   public final class Permit implements AutoCloseable {
-    /** Leaves the line. Null if the call is not in one. */
-    private @Nullable Consumer<Boolean> release;
+    /** Leaves the line, if the call is in one. */
+    private final Consumer<Boolean> release;
 
     private boolean hasDeclined;
+    private boolean hasHadTurn;
     private long attemptNanos = threads.nanos();
     private int losses;
 
-    private Permit(@Nullable Consumer<Boolean> release) {
+    private Permit(Consumer<Boolean> release) {
       this.release = release;
     }
 
-    /** Returns whether the other calls of this process on the key wait for this one. */
-    public boolean isExclusive() {
-      return release != null;
+    /** Waits for the turn of a transaction's next attempt, which closing the result ends. */
+    public Permit awaitTurn(Bytes key, long deadlineNanos) {
+      Permit turn = acquire(key, /* isTransaction= */ true, deadlineNanos).await();
+      // An attempt out of turn may have lost to this process, which is no reason for it to pause.
+      losses = hasHadTurn ? losses : 0;
+      hasHadTurn = true;
+      attemptNanos = threads.nanos();
+      return turn;
     }
 
     /** Records that the call has found nothing to write. */
@@ -277,10 +288,7 @@ public final class ContentionBackoff {
 
     @Override
     public void close() {
-      if (release != null) {
-        release.accept(hasDeclined);
-        release = null;
-      }
+      release.accept(hasDeclined);
     }
   }
 }

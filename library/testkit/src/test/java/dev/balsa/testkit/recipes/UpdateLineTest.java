@@ -132,6 +132,60 @@ class UpdateLineTest {
     assertThat(updates(client, update, 64)).isGreaterThan(alone / 2).isGreaterThan(10);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void transactionThatKeepsLosingDelaysNoOtherUpdate(boolean isClient) {
+    Balsa balsa = open(isClient);
+    DistributedValue<Integer> value = balsa.value("v", Integer.class);
+    value.set(0);
+    var transaction =
+        balsa.runAsync(() ->
+            balsa.runInTransaction(tx -> {
+              value.within(tx).set(value.within(tx).get() + 1);
+              cluster.advance(ofSeconds(1));
+            }));
+    for (int i = 0; i < 30; i++) {
+      cluster.advance(ofMillis(100));
+      value.set(i);
+      assertThat(add(balsa, "v", Duration.ZERO, () -> {})).succeedsWithin(ofMillis(100));
+    }
+    assertThat(transaction).isNotDone();
+  }
+
+  /** Starts a slow transaction that increments one key, and also reads another. */
+  private CompletableFuture<?> slowTransaction(Balsa balsa, DistributedMap<String, Integer> map) {
+    return balsa.runAsync(() ->
+        balsa.runInTransaction(tx -> {
+          map.within(tx).put("k", map.within(tx).get("k") + map.within(tx).get("step"));
+          cluster.advance(ofMillis(500));
+        }));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"step", "k"})
+  void losingTransactionDelaysAnotherByOneAttemptAtMost(String busyKey) {
+    Balsa balsa = cluster.client();
+    DistributedMap<String, Integer> map = balsa.map("m", Integer.class);
+    map.putAll(Map.of("k", 0, "step", 1));
+    var _ =
+        balsa.runAsync(() -> {
+          while (true) {
+            map.put(busyKey, 1);
+            balsa.sleep(ofMillis(200));
+          }
+        });
+    var slow = slowTransaction(balsa, map);
+    cluster.advance(ofMillis(1100));
+
+    for (int i = 0; i < 5; i++) {
+      // A turn on "k" cannot help a transaction that loses on "step", so it takes none.
+      assertThat(balsa.runAsync(() -> Update.TRANSACTION.call.accept(balsa, map)))
+          .succeedsWithin(ofMillis(busyKey.equals("k") ? 1000 : 100));
+      cluster.advance(ofMillis(150));
+    }
+    assertThat(slow).isNotDone();
+  }
+
   @Test
   void retriedTransactionLetsAnEarlierAsynchronousUpdateGoFirst() {
     Balsa balsa = cluster.member(1);
