@@ -31,7 +31,7 @@ public final class TransportException extends RuntimeException {
 
   private final Kind kind;
 
-  /** Creates an exception whose message names the endpoint and the cause. */
+  /** Creates an exception whose message names the endpoint and the cause, but no outcome. */
   public TransportException(Kind kind, String message, @Nullable Throwable cause) {
     super(message, cause, false, false);
     this.kind = kind;

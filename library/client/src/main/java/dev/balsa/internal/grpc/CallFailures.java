@@ -30,7 +30,10 @@ final class CallFailures {
       return new KvException(failure.responded() ? KvError.TOO_LARGE : KvError.RESPONSE_TOO_LARGE);
     }
     if (mayHaveEffect(failure)) {
-      return new TransportException(Kind.UNKNOWN, message, failure);
+      // The call may only have prepared a write, such as by opening a session, which is then
+      // rejected with this message. So only the code that knows the purpose states the outcome.
+      String cause = message.replaceFirst(" after the request was sent.*", "");
+      return new TransportException(Kind.UNKNOWN, cause, failure);
     }
     for (KvError error : KvError.values()) {
       if (error.text().equals(failure.reason())) {
