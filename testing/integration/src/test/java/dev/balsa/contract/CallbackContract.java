@@ -100,7 +100,10 @@ interface CallbackContract extends Deployment {
       assertThat(write.call().thenApply(_ -> fail())).failsWithin(Await.TIMEOUT);
       assertThat(write.call()).succeedsWithin(Await.TIMEOUT);
     }
-    assertThat(balsa.counter(name).get()).as("a write that was sent is applied").isEqualTo(3);
+    // On etcd, an addition starts with a read, so it is not sent if it is canceled in time.
+    assertThat(balsa.counter(name).get())
+        .as("a write that was sent is applied")
+        .isBetween(has(Feature.APPENDS_IN_TRANSACTIONS) ? 3L : 2L, 3L);
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,16 @@ public interface Backend extends AutoCloseable {
    * has failed, or never.
    */
   CompletableFuture<Response> write(Request request);
+
+  /**
+   * Like {@link #write(Request)}, for a caller that may give up. A backend that makes writes wait
+   * for earlier ones of their keys rejects the write if that has happened before it is sent.
+   *
+   * @param isWithdrawn must not block, and must stay true once it is
+   */
+  default CompletableFuture<Response> write(Request request, BooleanSupplier isWithdrawn) {
+    return write(request);
+  }
 
   /** Sends a write that may be applied more than once. It does not wait for other writes. */
   CompletableFuture<Response> writeIdempotent(Request request);

@@ -226,7 +226,7 @@ final class RegisteredKey {
   }
 
   private Steps<Response> send(TxnRequest request) {
-    CompletableFuture<Response> response = map.context.requests().send(request);
+    CompletableFuture<Response> response = map.context.requests().send(request, () -> false);
     return map.context.requests().result(() -> response).about(request);
   }
 }

@@ -56,40 +56,40 @@ final class EtcdWrites implements Writes {
   }
 
   @Override
-  public CompletableFuture<Response> write(Request request, Bytes encoded, Deadline deadline) {
+  public CompletableFuture<Response> write(Request request, Bytes encoded, Caller caller) {
     return order.run(
         request,
         () -> {
           CompletableFuture<Response> result = new CompletableFuture<>();
           CompareAndSwap emulation = CompareAndSwap.of(request, heads, tails);
           if (emulation == null) {
-            send(request, deadline, 0, result);
+            send(request, caller, 0, result);
           } else {
-            emulate(emulation, deadline, 0, result);
+            emulate(emulation, caller, 0, result);
           }
           return result;
         });
   }
 
   private void emulate(
-      CompareAndSwap emulation, Deadline deadline, int conflicts, CompletableFuture<Response> end) {
-    if (deadline.hasExpired()) {
+      CompareAndSwap emulation, Caller caller, int conflicts, CompletableFuture<Response> end) {
+    if (caller.deadline().hasExpired()) {
       end.completeExceptionally(conflicts == 0 ? queuedTooLong() : conflict(conflicts));
       return;
     }
-    Runnable again = () -> emulate(emulation, deadline, conflicts + 1, end);
+    Runnable again = () -> emulate(emulation, caller, conflicts + 1, end);
     TxnRequest read = emulation.read();
     loop.when(
         connection
-            .retry((transport, millis) -> transport.call(read, millis), deadline)
+            .retry((transport, millis) -> transport.call(read, millis), caller.deadline())
             .thenApply(state -> emulation.plan(state.as(TxnResponse.class))),
         plan -> {
           switch (plan) {
             case CompareAndSwap.Done(Response response) -> end.complete(response);
-            case CompareAndSwap.ReadAgain() -> emulate(emulation, deadline, conflicts, end);
+            case CompareAndSwap.ReadAgain() -> emulate(emulation, caller, conflicts, end);
             case CompareAndSwap.Swap swap -> {
               CompletableFuture<Response> swapped = new CompletableFuture<>();
-              send(swap.txn(), deadline, 0, swapped);
+              send(swap.txn(), caller, 0, swapped);
               loop.when(
                   swapped.thenApply(TxnResponse.class::cast),
                   response -> {
@@ -106,24 +106,28 @@ final class EtcdWrites implements Writes {
         end::completeExceptionally);
   }
 
-  private void send(
-      Request request, Deadline deadline, int attempts, CompletableFuture<Response> end) {
-    if (deadline.hasExpired() || isRetired) {
+  private void send(Request request, Caller caller, int attempts, CompletableFuture<Response> end) {
+    if (caller.deadline().hasExpired() || isRetired) {
       end.completeExceptionally(isRetired ? replaced() : queuedTooLong());
       return;
     }
     epoch.get(
-        deadline,
-        revision -> sendInEpoch(request, revision, deadline, attempts, end),
+        caller.deadline(),
+        revision -> sendInEpoch(request, revision, caller, attempts, end),
         end::completeExceptionally);
   }
 
   private void sendInEpoch(
       Request request,
       long revision,
-      Deadline deadline,
+      Caller caller,
       int attempts,
       CompletableFuture<Response> end) {
+    if (caller.isWithdrawn().getAsBoolean()) {
+      end.completeExceptionally(
+          new RejectedException(RejectedException.Reason.INTERRUPTED, "the write was canceled"));
+      return;
+    }
     // Leases cannot be part of a transaction. A delayed grant only creates a lease without keys.
     Request guarded =
         request instanceof RequestOp op
@@ -131,7 +135,8 @@ final class EtcdWrites implements Writes {
             : request;
     // A timeout that is too short would turn a late write into an unknown outcome.
     int timeoutMillis =
-        Math.max(FailoverConnection.remainingMillis(deadline), connection.timeoutMillis() / 4);
+        Math.max(
+            FailoverConnection.remainingMillis(caller.deadline()), connection.timeoutMillis() / 4);
     loop.when(
         connection.attempt((transport, millis) -> transport.call(guarded, millis), timeoutMillis),
         response -> {
@@ -141,7 +146,7 @@ final class EtcdWrites implements Writes {
             end.complete(withRevision(txn.responses().getFirst(), txn.revision()));
           } else {
             epoch.invalidate(revision);
-            send(request, deadline, attempts, end);
+            send(request, caller, attempts, end);
           }
         },
         failure -> {
@@ -155,10 +160,10 @@ final class EtcdWrites implements Writes {
             loop.backOff(
                 attempts,
                 () -> {
-                  if (deadline.hasExpired()) {
+                  if (caller.deadline().hasExpired()) {
                     end.completeExceptionally(FailoverConnection.rejected(failure));
                   } else {
-                    send(request, deadline, attempts + 1, end);
+                    send(request, caller, attempts + 1, end);
                   }
                 });
           } else {

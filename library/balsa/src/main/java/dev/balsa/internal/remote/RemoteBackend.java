@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,9 +92,9 @@ public final class RemoteBackend implements Backend {
 
   /** Sends a write, and gives up the session if the server turns out to have no sessions. */
   private CompletableFuture<Response> write(
-      Writes protocol, Request request, Bytes encoded, Deadline deadline) {
+      Writes protocol, Request request, Bytes encoded, Writes.Caller caller) {
     return protocol
-        .write(request, encoded, deadline)
+        .write(request, encoded, caller)
         .exceptionally(thrown -> {
           RuntimeException failure = EventLoop.cause(thrown);
           if (!(failure instanceof NotDone notDone)
@@ -202,6 +203,11 @@ public final class RemoteBackend implements Backend {
 
   @Override
   public CompletableFuture<Response> write(Request request) {
+    return write(request, () -> false);
+  }
+
+  @Override
+  public CompletableFuture<Response> write(Request request, BooleanSupplier isWithdrawn) {
     Bytes encoded = Commands.encodeRequest(request);
     if (encoded.length() > PENDING_BYTES_MAX) {
       return CompletableFuture.failedFuture(new KvException(KvError.TOO_LARGE));
@@ -211,7 +217,8 @@ public final class RemoteBackend implements Backend {
         () ->
             submitWrite(
                 encoded.length(),
-                (protocol, deadline) -> write(protocol, request, encoded, deadline)));
+                (protocol, deadline) ->
+                    write(protocol, request, encoded, new Writes.Caller(deadline, isWithdrawn))));
   }
 
   @Override

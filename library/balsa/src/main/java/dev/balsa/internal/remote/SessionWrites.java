@@ -4,7 +4,6 @@ import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.machine.MachineCommand;
 import dev.balsa.internal.threads.ApplicationThreads;
-import dev.balsa.internal.threads.Deadline;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
@@ -73,7 +72,7 @@ final class SessionWrites implements Writes {
   }
 
   @Override
-  public CompletableFuture<Response> write(Request request, Bytes encoded, Deadline deadline) {
+  public CompletableFuture<Response> write(Request request, Bytes encoded, Caller caller) {
     return propose(encoded).thenApply(result -> Commands.decodeResponse(result).as(Response.class));
   }
 

@@ -6,6 +6,7 @@ import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.kv.requests.Request;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -20,7 +21,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PendingResult<A extends @Nullable Object, T extends @Nullable Object>
     implements Steps<T> {
-  private final Supplier<CompletableFuture<A>> request;
+  /** Sends a request; see {@link dev.balsa.internal.backend.Backend#write}. */
+  interface Source<A extends @Nullable Object> {
+    CompletableFuture<A> send(BooleanSupplier isWithdrawn);
+
+    default CompletableFuture<A> send() {
+      return send(() -> false);
+    }
+  }
+
+  private final Source<A> request;
   private final Function<A, T> mapper;
   private final BlockingCall blockingCall;
   private final Runnable precondition;
@@ -28,7 +38,7 @@ public final class PendingResult<A extends @Nullable Object, T extends @Nullable
 
   public PendingResult(
       Supplier<CompletableFuture<A>> request, Function<A, T> meaning, BlockingCall blockingCall) {
-    this(request, meaning, blockingCall, () -> {}, response -> {});
+    this(_ -> request.get(), meaning, blockingCall, () -> {}, response -> {});
   }
 
   /**
@@ -38,7 +48,7 @@ public final class PendingResult<A extends @Nullable Object, T extends @Nullable
    * @param onAsync receives each response future for which closing the instance must wait
    */
   PendingResult(
-      Supplier<CompletableFuture<A>> request,
+      Source<A> request,
       Function<A, T> meaning,
       BlockingCall blockingCall,
       Runnable precondition,
@@ -77,14 +87,14 @@ public final class PendingResult<A extends @Nullable Object, T extends @Nullable
     NonBlocking.check();
     precondition.run();
     blockingCall.checkInterrupt();
-    return mapper.apply(blockingCall.join(request.get()));
+    return mapper.apply(blockingCall.join(request.send()));
   }
 
   /** Like {@link #await}, for a response that must not be lost to an interrupt or a close. */
   public T awaitUninterruptibly() {
     NonBlocking.check();
     precondition.run();
-    CompletableFuture<A> response = request.get();
+    CompletableFuture<A> response = request.send();
     onAsync.accept(response);
     return mapper.apply(blockingCall.joinUninterruptibly(response));
   }
@@ -94,7 +104,7 @@ public final class PendingResult<A extends @Nullable Object, T extends @Nullable
    * applications.
    */
   public CompletableFuture<T> send() {
-    return converted(request.get()).thenApply(mapper);
+    return converted(request.send()).thenApply(mapper);
   }
 
   /**
@@ -104,7 +114,7 @@ public final class PendingResult<A extends @Nullable Object, T extends @Nullable
   public CompletableFuture<T> async() {
     precondition.run();
     try {
-      CompletableFuture<A> sent = request.get();
+      CompletableFuture<A> sent = request.send();
       CompletableFuture<A> response = converted(sent);
       onAsync.accept(response);
       ApplicationThreads threads = blockingCall.threads();
@@ -117,7 +127,7 @@ public final class PendingResult<A extends @Nullable Object, T extends @Nullable
   @Override
   public CompletableFuture<T> start(Sender sender) {
     boolean isWrite = blockingCall.kind() == BlockingCall.Kind.WRITE;
-    CompletableFuture<A> response = converted(isWrite ? sender.send(request) : request.get());
+    CompletableFuture<A> response = converted(isWrite ? sender.send(request) : request.send());
     ApplicationThreads threads = blockingCall.threads();
     // Even if the response is there: a caller that sent each write itself would batch far fewer.
     return threads.after(response, mapper, threads.steps());
@@ -125,7 +135,7 @@ public final class PendingResult<A extends @Nullable Object, T extends @Nullable
 
   /** Returns the same request, which is sent in its turn among the writes of a key. */
   PendingResult<A, T> in(WriteOrder.Turn turn) {
-    Supplier<CompletableFuture<A>> inTurn = () -> turn.run(() -> turn.send(request));
+    Source<A> inTurn = _ -> turn.run(() -> turn.send(request));
     return new PendingResult<>(inTurn, mapper, blockingCall, precondition, onAsync);
   }
 

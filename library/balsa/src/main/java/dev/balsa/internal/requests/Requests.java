@@ -32,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +100,7 @@ public final class Requests implements StoreRequests {
 
   @Override
   public <R extends Response> PendingResult<Response, R> write(Request request, Class<R> kind) {
-    return writing(() -> send(request), kind::cast).about(request);
+    return writing(isWithdrawn -> send(request, isWithdrawn), kind::cast).about(request);
   }
 
   @Override
@@ -125,7 +126,7 @@ public final class Requests implements StoreRequests {
     PendingResult<?, T> inTurn =
         write.steps() instanceof PendingResult<?, T> single
             ? single.in(turn)
-            : this.<T, T>writing(() -> turn.run(() -> write.steps().start(turn)), result -> result)
+            : this.<T, T>writing(_ -> turn.run(() -> write.steps().start(turn)), result -> result)
                 .about(() -> ErrorContext.of(write.key()));
     CompletableFuture<T> result = inTurn.async();
     turn.withdrawWith(result);
@@ -159,15 +160,15 @@ public final class Requests implements StoreRequests {
   }
 
   /** Sends a write, which later reads of a near cache reflect. */
-  public CompletableFuture<Response> send(Request request) {
-    CompletableFuture<Response> response = backend.write(request);
+  public CompletableFuture<Response> send(Request request, BooleanSupplier isWithdrawn) {
+    CompletableFuture<Response> response = backend.write(request, isWithdrawn);
     return backend.replica() == null
         ? response.thenApply(done -> copies.acknowledged(request, done))
         : response;
   }
 
   private <A extends @Nullable Object, R extends @Nullable Object> PendingResult<A, R> writing(
-      Supplier<CompletableFuture<A>> request, Function<A, R> mapper) {
+      PendingResult.Source<A> request, Function<A, R> mapper) {
     return new PendingResult<>(
         request, mapper, call(BlockingCall.Kind.WRITE), RetriedCode::check, this::track);
   }
@@ -191,7 +192,7 @@ public final class Requests implements StoreRequests {
   /** Creates a write that may be applied twice; see {@link Backend#writeIdempotent}. */
   public <R extends Response> PendingResult<Response, R> writeIdempotent(
       Request request, Class<R> kind) {
-    return writing(() -> backend.writeIdempotent(request), kind::cast).about(request);
+    return writing(_ -> backend.writeIdempotent(request), kind::cast).about(request);
   }
 
   /** Creates a read of several ranges from one state. The response has one element per range. */
@@ -203,7 +204,7 @@ public final class Requests implements StoreRequests {
   /** Creates a command for an application state machine. */
   public <R> PendingResult<Bytes, R> command(String machine, Bytes command, Codec<R> responses) {
     return writing(
-            () -> backend.apply(machine, command), result -> responses.decode(result.toArray()))
+            _ -> backend.apply(machine, command), result -> responses.decode(result.toArray()))
         .about(() -> " (state machine " + machine + ")");
   }
 
@@ -259,7 +260,7 @@ public final class Requests implements StoreRequests {
   public <T extends @Nullable Object> PendingResult<T, T> reading(
       Supplier<CompletableFuture<T>> read) {
     return new PendingResult<>(
-        read, value -> value, call(BlockingCall.Kind.READ), RetriedCode::check, _ -> {});
+        _ -> read.get(), value -> value, call(BlockingCall.Kind.READ), RetriedCode::check, _ -> {});
   }
 
   /** Like {@link #reading}, for a step that a call in a transaction may need. */

@@ -30,7 +30,7 @@ public interface Steps<T extends @Nullable Object> {
      *
      * @throws RejectedException if it must no longer be sent
      */
-    <A extends @Nullable Object> CompletableFuture<A> send(Supplier<CompletableFuture<A>> request);
+    <A extends @Nullable Object> CompletableFuture<A> send(PendingResult.Source<A> request);
   }
 
   /** Continues with the steps that a function derives from the result. */

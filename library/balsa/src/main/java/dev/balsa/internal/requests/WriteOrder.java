@@ -226,8 +226,7 @@ final class WriteOrder {
     }
 
     @Override
-    public <A extends @Nullable Object> CompletableFuture<A> send(
-        Supplier<CompletableFuture<A>> request) {
+    public <A extends @Nullable Object> CompletableFuture<A> send(PendingResult.Source<A> request) {
       boolean makesWay;
       synchronized (WriteOrder.this) {
         boolean isLate = unsent.contains(this) && requests.isOver(deadlineNanos);
@@ -246,7 +245,7 @@ final class WriteOrder {
         isSent = true;
         stopWaiting();
       }
-      CompletableFuture<A> response = request.get();
+      CompletableFuture<A> response = request.send(() -> result.isDone());
       if (makesWay) {
         synchronized (WriteOrder.this) {
           line.queue.remove(this);
