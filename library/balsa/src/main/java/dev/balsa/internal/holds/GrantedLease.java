@@ -1,5 +1,6 @@
 package dev.balsa.internal.holds;
 
+import dev.balsa.core.Check;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.requests.Requests;
@@ -121,12 +122,13 @@ public final class GrantedLease {
 
   /** Reverses {@link #addEntry}. Never blocks. */
   public synchronized void removeEntry() {
-    entries--;
+    Check.that(--entries >= 0, "an entry must leave a lease only once");
     revokeIfUnused();
   }
 
   /** Runs an action that must not block as soon as no registered entry needs this lease. */
   synchronized void revokeAfterEntries(Runnable action) {
+    Check.that(lossReason != null, "a lease must be lost before it is revoked");
     revocation = action;
     revokeIfUnused();
   }

@@ -1,6 +1,7 @@
 package dev.balsa.internal.holds;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.Check;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.backend.Watch;
@@ -363,6 +364,7 @@ public class KeyCache implements AutoCloseable {
   public final void close() {
     Updater last;
     synchronized (this) {
+      Check.that(users > 0, "each user must close a cache only once");
       if (--users > 0) {
         return;
       }
@@ -417,6 +419,7 @@ public class KeyCache implements AutoCloseable {
           return true;
         }
         for (Change change : changes) {
+          Check.that(change.revision() >= revision, "a copy must get the changes in their order");
           revision = change.revision();
           apply(change.key(), change.after());
           LeasedKey own = ownKeys.get(change.key());

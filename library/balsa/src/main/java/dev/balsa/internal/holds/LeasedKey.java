@@ -1,6 +1,7 @@
 package dev.balsa.internal.holds;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.Check;
 import dev.balsa.exception.HoldEndedException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.requests.PendingResult;
@@ -24,8 +25,8 @@ import dev.balsa.recipes.Subscription;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A key attached to the instance's lease. It starts as a waiter and becomes a hold when it is
@@ -41,17 +42,24 @@ public class LeasedKey implements Hold {
   private final Bytes key;
   private final long token;
   private final Signal changed;
-  private final AtomicBoolean isClosed = new AtomicBoolean();
   public final CallbackList<Runnable> lossActions;
 
   /** The loss actions that have not been given a thread. */
   private final CallbackList<Runnable> waitingActions;
 
-  /** Completes with the reason for the loss. Never completes if the key is closed first. */
-  private final CompletableFuture<String> loss = new CompletableFuture<>();
+  /** Completes after the loss. Never completes if the key is closed first. */
+  private final CompletableFuture<Boolean> loss = new CompletableFuture<>();
 
   /** Completes when the application calls {@link #close}. */
   private final CompletableFuture<Boolean> closing = new CompletableFuture<>();
+
+  /** Guards the changes of the next two fields. The application may use this object's monitor. */
+  private final Object lock = new Object();
+
+  private volatile KeyState state = KeyState.CREATING;
+
+  /** Null unless the key has been lost. */
+  private volatile @Nullable String lossReason;
 
   private volatile boolean isDeleted;
 
@@ -59,8 +67,6 @@ public class LeasedKey implements Hold {
    * Set while the key is being deleted along with other writes, so that this is not seen as a loss.
    */
   private volatile boolean isDeleting;
-
-  private volatile boolean isReleasing;
 
   /** Whether a transaction has failed because this hold had ended. */
   public volatile boolean hasFailedTransaction;
@@ -76,8 +82,27 @@ public class LeasedKey implements Hold {
     this.waitingActions = new CallbackList<>(lossActions);
   }
 
+  /** Enters a state, unless the key is closed or lost. Returns whether it has. */
+  private boolean enterIfOpen(KeyState next) {
+    synchronized (lock) {
+      boolean isOpen = state.isOpen();
+      state = isOpen ? state.to(next) : state;
+      return isOpen;
+    }
+  }
+
+  /** Closes the key even if it is lost. Returns false if it was already closed. */
+  private boolean enterClosed() {
+    synchronized (lock) {
+      boolean isFirst = state != KeyState.CLOSED;
+      state = isFirst ? state.to(KeyState.CLOSED) : state;
+      return isFirst;
+    }
+  }
+
   /** Starts treating lease expiry or deletion of the key as a loss. */
   public final void watch() {
+    enterIfOpen(KeyState.WAITING);
     AsyncCall.onCreated(this);
     lease.attach(this);
     cache.attach(this);
@@ -94,12 +119,17 @@ public class LeasedKey implements Hold {
    * @return false if the key is no longer held or the instance is closing
    */
   public final boolean grant() {
-    if (lease.addHolder(this) && isOpen()) {
+    if (lease.addHolder(this) && admit()) {
       return true;
     }
     abandon();
     lease.removeHolder(this);
     return false;
+  }
+
+  /** Like {@link #grant}, for a hold that closing the instance ends without waiting for it. */
+  public final boolean admit() {
+    return isOpen() && enterIfOpen(KeyState.HELD);
   }
 
   /** Makes the calling thread the holder, so that it does not wait for this key when closing. */
@@ -131,11 +161,17 @@ public class LeasedKey implements Hold {
   }
 
   public final void lose(String reason) {
-    if (!isClosed.get() && loss.complete(reason)) {
-      unwatch();
-      lease.removeHolder(this);
-      changed.raise();
+    synchronized (lock) {
+      if (!state.isOpen()) {
+        return;
+      }
+      lossReason = reason;
+      state = state.to(KeyState.LOST);
     }
+    loss.complete(true);
+    unwatch();
+    lease.removeHolder(this);
+    changed.raise();
   }
 
   /** Reports a loss while the key still exists, and deletes it, because its lease is renewed. */
@@ -183,7 +219,7 @@ public class LeasedKey implements Hold {
 
   /** Like {@link #isHeld}, for the library's own decisions. */
   public final boolean isValid() {
-    return isOpen() && !isReleasing;
+    return isOpen() && state != KeyState.RELEASING;
   }
 
   /** Returns whether the key has been neither closed nor lost. */
@@ -191,7 +227,7 @@ public class LeasedKey implements Hold {
     if (!lease.isValid()) {
       lose(Objects.requireNonNull(lease.lossReason()));
     }
-    return !loss.isDone() && !isClosed.get();
+    return state.isOpen();
   }
 
   /**
@@ -201,7 +237,7 @@ public class LeasedKey implements Hold {
    */
   public final void requireHeld() {
     if (!isOpen()) {
-      throw ended(loss.getNow("it was released by the application"));
+      throw ended(Objects.requireNonNullElse(lossReason, "it was released by the application"));
     }
   }
 
@@ -229,11 +265,14 @@ public class LeasedKey implements Hold {
 
   /** Starts the waiting actions if the key is lost, and discards them if it was closed first. */
   private void settleLossActions() {
-    if (loss.isDone()) {
+    if (state.isOpen()) {
+      return;
+    }
+    if (lossReason != null) {
       for (var action : waitingActions.drain()) {
         context.threads().callbacks().execute(() -> runLossAction(action));
       }
-    } else if (isClosed.get()) {
+    } else {
       lossActions.end(null);
     }
   }
@@ -264,7 +303,7 @@ public class LeasedKey implements Hold {
    * long before the response arrives.
    */
   public final void beginRelease() {
-    isReleasing = true;
+    enterIfOpen(KeyState.RELEASING);
   }
 
   /**
@@ -277,7 +316,7 @@ public class LeasedKey implements Hold {
     try {
       boolean succeeded = request.getAsBoolean();
       if (succeeded) {
-        isClosed.set(true);
+        enterClosed();
         unwatch();
         lease.removeHolder(this);
       }
@@ -295,7 +334,7 @@ public class LeasedKey implements Hold {
     NonBlocking.check();
     endBy(() -> {
       if (!release()) {
-        throw ended(loss.getNow(DELETED));
+        throw ended(Objects.requireNonNullElse(lossReason, DELETED));
       }
     });
   }
@@ -322,13 +361,13 @@ public class LeasedKey implements Hold {
   /** Like {@link #close}, but returns false instead of throwing. */
   private boolean release() {
     boolean wasHeld = isOpen();
-    if (isClosed.getAndSet(true)) {
+    if (!enterClosed()) {
       return true;
     }
     unwatch();
     closing.complete(true);
     try {
-      TxnRequest deletion = guarded(DeleteRangeRequest.of(key));
+      TxnRequest deletion = deletionRequest();
       var response = context.requests().result(() -> cache.release(deletion)).about(deletion);
       return wasHeld && response.awaitUninterruptibly().as(TxnResponse.class).succeeded();
     } catch (RequestFailedException unanswered) {
@@ -343,7 +382,7 @@ public class LeasedKey implements Hold {
 
   /** Deletes the key in the background, unless it is already closed or lost. */
   public final void abandon() {
-    if (isOpen() && !isClosed.getAndSet(true)) {
+    if (isOpen() && enterIfOpen(KeyState.CLOSED)) {
       unwatch();
       // Send from this thread, so that its next attempt is ordered after the deletion.
       var _ =
@@ -378,7 +417,12 @@ public class LeasedKey implements Hold {
   }
 
   private PendingResult<?, TxnResponse> deletion() {
-    return ifExists(DeleteRangeRequest.of(key));
+    return context.write(deletionRequest(), TxnResponse.class);
+  }
+
+  private TxnRequest deletionRequest() {
+    Check.that(!state.isOpen(), "a hold must end before its deletion admits the next holder");
+    return guarded(DeleteRangeRequest.of(key));
   }
 
   public final PendingResult<?, TxnResponse> ifExists(RequestOp write) {

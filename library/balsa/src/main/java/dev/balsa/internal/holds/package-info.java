@@ -29,10 +29,10 @@
  *
  * <h2>A key</h2>
  *
- * <p>A {@link LeasedKey} goes through these states:
+ * <p>A {@link LeasedKey} goes through these states, whose order {@link KeyState} checks:
  *
  * <dl>
- *   <dt>being created
+ *   <dt>creating
  *   <dd>{@link KeyCreation} has sent the put. If the outcome stays unknown, it deletes the key in
  *       the background, because a forgotten key on a renewed lease would block the others forever.
  *   <dt>waiting
@@ -40,7 +40,8 @@
  *       lost now, its {@link Acquisition} creates another, and the application does not notice.
  *   <dt>held
  *   <dd>The application has the hold. Closing the instance waits for it, but never releases it,
- *       because the application may still be working under it.
+ *       because the application may still be working under it. Only a registration's hold ends
+ *       without that wait.
  *   <dt>releasing
  *   <dd>A request that can admit the next holder is about to be sent. {@code isHeld} is already
  *       false, because that holder may start long before the response arrives.
@@ -49,7 +50,7 @@
  *       on the key's revision, so it can be repeated until it succeeds or the lease is lost.
  *   <dt>lost
  *   <dd>The lease is lost, somebody else has deleted the key, or the instance may no longer watch
- *       it. The {@code onLost} actions run.
+ *       it. The {@code onLost} actions run. The application can still close the key.
  * </dl>
  *
  * <h2>Waiting</h2>

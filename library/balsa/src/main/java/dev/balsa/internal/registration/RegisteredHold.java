@@ -19,7 +19,6 @@ final class RegisteredHold extends LeasedKey {
 
   /** Creates the hold that starts with the write of a pair. */
   RegisteredHold(RegisteredKey key, GrantedLease lease, KeyValue written) {
-    // The key is never granted, so a closing instance does not wait for the application.
     super(key.map, lease, key.key, written.modRevision(), new Signal());
     this.createRevision = written.createRevision();
     this.hasLease = key.has(lease);

@@ -191,6 +191,7 @@ final class RegisteredKey {
     setLeases(List.of(lease));
     LeasedKey hold = new RegisteredHold(this, lease, written);
     hold.watch();
+    hold.admit();
     owner.setHold(hold);
     hold.whenLost(() -> {
       var _ = map.schedule(this);

@@ -1,6 +1,7 @@
 package dev.balsa.internal.requests;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.Check;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RejectedException.Reason;
 import dev.balsa.internal.backend.Backend;
@@ -186,7 +187,7 @@ public final class ContentionBackoff {
   private synchronized void leave(
       LineId id, CompletableFuture<Boolean> first, boolean hasDeclined) {
     var line = Objects.requireNonNull(lines.get(id));
-    line.remove(first);
+    Check.that(line.remove(first), "a call must leave its line only once");
     if (line.isEmpty()) {
       lines.remove(id);
     } else if (hasDeclined && !first.join()) {

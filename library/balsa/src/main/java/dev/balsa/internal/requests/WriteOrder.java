@@ -1,6 +1,7 @@
 package dev.balsa.internal.requests;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.Check;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RejectedException.Reason;
 import dev.balsa.internal.requests.ExpiryLeases.Timer;
@@ -44,6 +45,27 @@ final class WriteOrder {
   private long waitingBytes;
   private boolean hasTimer;
 
+  /** The states of a write, which the essay of this package describes. */
+  private enum State {
+    WAITING,
+    STARTED,
+    SENT,
+    FINISHED;
+
+    State to(State next) {
+      boolean isAllowed =
+          switch (this) {
+            case WAITING -> next == STARTED || next == FINISHED;
+            case STARTED, SENT -> next == SENT || next == FINISHED;
+            case FINISHED -> false;
+          };
+      if (!isAllowed) {
+        throw new IllegalStateException("a write cannot go from " + this + " to " + next);
+      }
+      return next;
+    }
+  }
+
   /** The writes of one key, in call order. */
   private static final class Line {
     final SequencedSet<Turn> unfinished = new LinkedHashSet<>();
@@ -66,7 +88,7 @@ final class WriteOrder {
     @Nullable Turn due() {
       Turn first = queue.isEmpty() ? null : queue.getFirst();
       return first == null
-              || first.equals(lastStarted)
+              || first.state != State.WAITING
               || (first.kind == Kind.UPDATE && !first.equals(unfinished.getFirst()))
           ? null
           : first;
@@ -121,7 +143,7 @@ final class WriteOrder {
           line.isAdvancing = false;
           return;
         }
-        line.lastStarted = next;
+        next.start();
       }
       next.started.complete(true);
     }
@@ -165,7 +187,7 @@ final class WriteOrder {
     private Line line = new Line();
     private long deadlineNanos;
     private long chargedBytes;
-    private boolean isSent;
+    private State state = State.WAITING;
 
     /** The application's future. If it completes early, nothing more is sent. */
     private volatile CompletableFuture<?> result = finished;
@@ -194,6 +216,7 @@ final class WriteOrder {
         line = lines.getOrDefault(key, line);
         boolean isDue = (kind == Kind.UPDATE ? line.unfinished : line.queue).isEmpty();
         if (!isDue && waitingBytes + sizeBytes > WAITING_BYTES_MAX) {
+          state = state.to(State.FINISHED);
           finished.completeExceptionally(
               rejected(Reason.OVERLOADED, "too many writes are waiting for earlier ones"));
           return false;
@@ -201,7 +224,9 @@ final class WriteOrder {
         lines.put(key, line);
         line.unfinished.add(this);
         line.nonPlainCount += kind == Kind.PLAIN ? 0 : 1;
-        line.lastStarted = isDue ? this : line.lastStarted;
+        if (isDue) {
+          start();
+        }
         if (!isDue || kind != Kind.PLAIN) {
           line.queue.add(this);
           chargedBytes = isDue ? 0 : sizeBytes;
@@ -212,6 +237,14 @@ final class WriteOrder {
         }
         return isDue;
       }
+    }
+
+    private void start() {
+      Check.that(
+          kind != Kind.UPDATE || equals(line.unfinished.getFirst()),
+          "an update must start after the earlier writes of its key have finished");
+      state = state.to(State.STARTED);
+      line.lastStarted = this;
     }
 
     /** Withdraws the write if the application cancels or completes the given future. */
@@ -230,19 +263,23 @@ final class WriteOrder {
       boolean makesWay;
       synchronized (WriteOrder.this) {
         boolean isLate = unsent.contains(this) && requests.isOver(deadlineNanos);
-        if (isLate || result.isDone() || !line.unfinished.contains(this)) {
+        boolean isResent = state == State.SENT;
+        if (isLate || result.isDone() || state == State.FINISHED) {
           throw notSent();
-        } else if (isSent && !equals(line.lastStarted)) {
+        } else if (isResent && !equals(line.lastStarted)) {
           throw rejected(
               Reason.UNAVAILABLE,
               "the lease of the time to live has ended, and a later write of the key has started");
-        } else if (isSent) {
+        } else if (isResent) {
           line.queue.addFirst(this);
         }
+        state = state.to(State.SENT);
+        boolean isQueued = line.queue.contains(this);
+        Check.that(
+            !isQueued || equals(line.queue.getFirst()), "a write must not overtake an earlier one");
         makesWay =
-            line.queue.contains(this)
-                && (kind == Kind.PLAIN || (kind == Kind.EXPIRING && !isSent && hasLiveLease()));
-        isSent = true;
+            isQueued
+                && (kind == Kind.PLAIN || (kind == Kind.EXPIRING && !isResent && hasLiveLease()));
         stopWaiting();
       }
       CompletableFuture<A> response = request.send(() -> result.isDone());
@@ -271,20 +308,25 @@ final class WriteOrder {
 
     private boolean leaveIfUnsent() {
       synchronized (WriteOrder.this) {
-        return unsent.contains(this) && leave();
+        return state != State.SENT && leave();
       }
     }
 
     /** Returns false if the write has already left its line. */
     private boolean leave() {
+      if (state == State.FINISHED) {
+        return false;
+      }
+      state = state.to(State.FINISHED);
       stopWaiting();
       line.queue.remove(this);
-      boolean wasInLine = line.unfinished.remove(this);
-      line.nonPlainCount -= wasInLine && kind != Kind.PLAIN ? 1 : 0;
+      line.unfinished.remove(this);
+      line.nonPlainCount -= kind == Kind.PLAIN ? 0 : 1;
       if (line.unfinished.isEmpty()) {
         lines.remove(key, line);
       }
-      return wasInLine;
+      Check.that(!lines.isEmpty() || waitingBytes == 0, "only writes in a line may be charged");
+      return true;
     }
 
     private void finish(boolean hasSucceeded) {

@@ -17,7 +17,7 @@
  * <h2>The order of a key's writes</h2>
  *
  * <p>{@link WriteOrder} has a <em>line</em> for each key with unfinished asynchronous writes. A
- * write in a line goes through these states:
+ * write in a line goes through these states, and each change of state is checked:
  *
  * <dl>
  *   <dt>waiting

@@ -1,5 +1,6 @@
 package dev.balsa.internal.threads;
 
+import dev.balsa.core.Check;
 import dev.balsa.recipes.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,6 +67,7 @@ public final class Callback<L> implements Subscription, CloseScope {
       if (current == null) {
         return;
       }
+      Check.that(!finished.isDone(), "no call may start after a callback has finished");
       callers.add(Thread.currentThread());
     }
     try {

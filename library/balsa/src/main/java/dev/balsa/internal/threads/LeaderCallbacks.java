@@ -1,5 +1,6 @@
 package dev.balsa.internal.threads;
 
+import dev.balsa.core.Check;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.Subscription;
 import java.time.Duration;
@@ -334,7 +335,7 @@ public final class LeaderCallbacks implements CloseScope {
       notifyFollower(callback, term.token);
     }
     synchronized (this) {
-      seenTerms.removeFirst();
+      Check.that(term.equals(seenTerms.pollFirst()), "terms must end in their order");
       term.onFollowerReturned.complete(true);
     }
   }

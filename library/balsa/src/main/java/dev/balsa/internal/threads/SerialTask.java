@@ -1,5 +1,6 @@
 package dev.balsa.internal.threads;
 
+import dev.balsa.core.Check;
 import dev.balsa.log.AsyncLogger;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -67,5 +68,6 @@ public final class SerialTask {
             }
           });
     }
+    Check.that(runs.get() == run, "the runs of a serial task must not overlap");
   }
 }
