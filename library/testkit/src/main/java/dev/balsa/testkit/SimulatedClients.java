@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The clients of a test cluster, and the network between them and the members. */
 final class SimulatedClients {
+  final InstanceCheck check = InstanceCheck.FACTORY.get().get();
   private final ThreadScheduler scheduler;
   private final MemberSettings settings;
   private final SplittableRandom random;
@@ -36,6 +37,7 @@ final class SimulatedClients {
   void started(SimulatedMember member, EmbeddedMember balsa) {
     var server = new SimulatedServer(member, balsa, settings);
     servers.put(member.id(), server);
+    check.onStart(balsa, member, scheduler);
     member.observe(event -> {
       // A leader that has applied the first entry of its term knows all earlier leases.
       if (event instanceof NodeEvent.Applied applied && applied.entry().kind() == EntryKind.NO_OP) {
@@ -73,6 +75,7 @@ final class SimulatedClients {
                 false,
                 namespace));
     clients.put(client, process);
+    check.onStart(client, process, scheduler);
     return client;
   }
 

@@ -535,7 +535,11 @@ public final class TestCluster implements AutoCloseable {
   /** Stops all members and clients, and ends their threads. */
   @Override
   public void close() {
-    members.scheduler.end();
+    try {
+      members.clients.check.beforeEnd(this);
+    } finally {
+      members.scheduler.end();
+    }
     members.scheduler.ending().throwFailure();
   }
 }
