@@ -17,6 +17,9 @@ final class SimulatedClient implements SimulatedProcess {
   private boolean isPaused;
   private boolean isIsolated;
 
+  /** Whether all messages take the same time, so that no call overtakes another. */
+  boolean hasSteadyNetwork;
+
   SimulatedClient(ThreadScheduler scheduler, String name, long clockOffsetNanos) {
     this.scheduler = scheduler;
     this.name = name;

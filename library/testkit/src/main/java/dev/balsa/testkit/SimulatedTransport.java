@@ -73,7 +73,7 @@ final class SimulatedTransport implements ClientTransport {
     }
 
     long delayNanos() {
-      return random.nextLong(MILLI / 10, MILLI);
+      return client.hasSteadyNetwork ? MILLI / 2 : random.nextLong(MILLI / 10, MILLI);
     }
 
     /** Returns whether the next message suffers a fault. */

@@ -2,6 +2,7 @@ package dev.balsa.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.Balsa;
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Settings;
 import dev.balsa.internal.settings.MemberSettings;
@@ -48,18 +49,29 @@ public final class SeededClusters {
         CalmPlan.withDefaults(seed, members).withDisk(new Plan.Disk(syncTime.toNanos(), 0, 0)));
   }
 
+  /**
+   * Like {@link #start(int, long, Duration)}, but never with tables. The tiny ones of a simulation
+   * can hold up a member for more than a second after a burst of writes.
+   */
+  public static TestCluster startInMemory(int members, long seed, Duration syncTime) {
+    Plan.Disk disk = new Plan.Disk(syncTime.toNanos(), 0, 0);
+    return start(CalmPlan.withDefaults(seed, members).withDisk(disk), /* hasTables= */ false);
+  }
+
   static TestCluster start(Plan plan) {
-    TestConfiguration configuration = TestConfiguration.of(plan.seed());
+    return start(plan, TestConfiguration.of(plan.seed()).tables());
+  }
+
+  private static TestCluster start(Plan plan, boolean hasTables) {
     Plan.Disk disk = plan.disk();
     var cluster =
         new TestCluster(
             plan.machines(),
             options -> options,
             plan.withDisk(
-                new Plan.Disk(
-                    disk.syncNanos(), disk.slow(), disk.slowNanos(), configuration.tables())),
+                new Plan.Disk(disk.syncNanos(), disk.slow(), disk.slowNanos(), hasTables)),
             null);
-    if (configuration.upgraded()) {
+    if (TestConfiguration.of(plan.seed()).upgraded()) {
       upgrade(cluster);
     }
     return cluster;
@@ -76,6 +88,16 @@ public final class SeededClusters {
     cluster.leader();
     cluster.settle();
     assertThat(cluster.member(cluster.leader()).upgrade()).isEqualTo(ClusterLevel.TEST);
+  }
+
+  /**
+   * Starts a client whose calls arrive in order, as on one connection without a proxy. A session
+   * resends the calls that have overtaken another, which makes a burst about as slow as a sequence.
+   */
+  public static Balsa clientInOrder(TestCluster cluster) {
+    Balsa client = cluster.client();
+    ((SimulatedClient) cluster.process(client)).hasSteadyNetwork = true;
+    return client;
   }
 
   /** Returns the changes from a revision on, with their values. */

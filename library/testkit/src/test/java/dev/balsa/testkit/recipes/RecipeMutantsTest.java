@@ -48,8 +48,31 @@ class RecipeMutantsTest {
     }
   }
 
+  private static final String MIXED = "MixedSeedsTest.sickCodeDelaysOnlyThoseWhoWaitForIt";
+
   private static final List<Bug> BUGS =
       List.of(
+          new Bug(
+              "mixed: the claim of a registration names its map",
+              RECIPES + "registration/RegisteredKey",
+              "List.of(read))",
+              "List.of(read, map.range()))",
+              MIXED,
+              "independent registrations overlap"),
+          new Bug(
+              "mixed: a write starts before its turn",
+              RECIPES + "requests/WriteOrder",
+              "return isDue;",
+              "return true;",
+              MIXED,
+              "a write cannot go from WAITING to SENT"),
+          new Bug(
+              "mixed: a delivery is not granted",
+              RECIPES + "queue/QueueConsumer",
+              "delivery.grant() ? delivery : null",
+              "delivery",
+              MIXED,
+              "a key cannot go from WAITING to RELEASING"),
           new Bug(
               "lease measured from the renewal response",
               RECIPES + "holds/GrantedLease",
