@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * with a linearizable read, and collects whole revisions until its listener is ready for them.
  */
 public class KeyCache implements AutoCloseable {
+  /** How long a hold that did not wait goes without a watch. Most holds end sooner. */
+  private static final Duration WATCH_DELAY = Duration.ofMillis(100);
+
   /** How long a copy is kept at least if a key had to wait, because the next one probably will. */
   private static final Duration CONTENDED_LIFETIME = Duration.ofSeconds(2);
 
@@ -245,7 +248,7 @@ public class KeyCache implements AutoCloseable {
       }
     }
     if (isDelayed) {
-      context.delayedWatches.add(this);
+      context.threads().schedule(WATCH_DELAY, this::startWatch);
     } else {
       next.start();
     }

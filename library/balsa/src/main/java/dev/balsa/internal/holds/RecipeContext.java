@@ -57,7 +57,6 @@ public final class RecipeContext {
     void onInstanceStopped();
   }
 
-  final DelayedWatches delayedWatches;
   private final Requests requests;
   private final SharedLease lease;
   private final String address;
@@ -75,7 +74,6 @@ public final class RecipeContext {
     this.requests = requests;
     this.lease = lease;
     this.address = address;
-    this.delayedWatches = new DelayedWatches(requests.threads());
     this.lossActions = new CallbackList<>(requests.threads());
     var _ = requests.backend().stopped().thenRun(this::stop);
   }
@@ -181,7 +179,6 @@ public final class RecipeContext {
   }
 
   synchronized void forget(KeyCache closed) {
-    delayedWatches.remove(closed);
     Record id = cacheIds.remove(closed);
     if (id != null) {
       caches.remove(id, closed);

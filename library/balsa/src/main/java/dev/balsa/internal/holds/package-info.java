@@ -59,11 +59,11 @@
  * of the recipe's keys, which one read and one watch keep current. The copy may be stale. But if it
  * has a waiter's key, it also has every older key that still exists, and older keys can only
  * disappear or lose weight. A stale copy can therefore delay a waiter, but cannot admit it early.
+ * If nobody waits, the watch starts late, because most holds end sooner.
  *
  * <p>{@link RecipeContext} has the copies, so two objects with the same name behave as one. {@link
  * ThreadHolds} adds the reentrancy that {@link java.util.concurrent.locks.Lock} promises. {@link
- * DeferredWaiters} lets a release create the key of the next waiter, which saves a write. {@link
- * DelayedWatches} starts a watch late if nobody waits, because most holds end sooner.
+ * DeferredWaiters} lets a release create the key of the next waiter, which saves a write.
  */
 @NullMarked
 package dev.balsa.internal.holds;
