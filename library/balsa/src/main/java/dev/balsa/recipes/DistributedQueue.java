@@ -58,9 +58,8 @@ public interface DistributedQueue<T> {
    * count, and on etcd, the delay starts again whenever the cluster elects a leader.
    *
    * <p>A consumer that is already waiting times a delay below one second itself, whatever happens
-   * to the leader, and normally gets the element within 20 ms of its time. So does a consumer that
-   * starts to wait before that time in the instance that has delayed the element, unless the delay
-   * began in a transaction. Any other consumer gets the element as late as with a longer delay.
+   * to the leader, and normally gets the element within 20 ms of its time. Any other consumer gets
+   * the element as late as with a longer delay.
    *
    * <p>The call also succeeds if the delay elapses before its write is applied.
    *

@@ -67,23 +67,11 @@ public record DelayedElements(RecipeContext context, Queues queues, QueueKeys ke
         lease.attach(PutRequest.of(keys.timer(group), due)));
   }
 
-  /** Starts timing a short delay, after the response to an {@link #addition} has arrived. */
-  void onSent(List<RequestOp> addition) {
-    PutRequest element = (PutRequest) addition.getFirst();
-    Duration delay = keys.shortDelay(element.key());
-    if (delay != null) {
-      queues.withIdle(
-          context.requests().backend(),
-          keys,
-          idle -> idle.onDelayed(element.key(), element.value().length(), delay));
-    }
-  }
-
   /** Moves some elements whose short delay has elapsed. */
   void moveDue(ShortDelays delays) {
     List<Bytes> due = delays.due();
     try {
-      if (!due.isEmpty() && moveAlone(due, delays)) {
+      if (!due.isEmpty() && moveAlone(due)) {
         due.forEach(delays::remove);
       }
     } catch (RequestFailedException failure) {
@@ -93,7 +81,7 @@ public record DelayedElements(RecipeContext context, Queues queues, QueueKeys ke
   }
 
   /** Returns false if another consumer has moved one of the elements meanwhile. */
-  private boolean moveAlone(List<Bytes> due, ShortDelays delays) {
+  private boolean moveAlone(List<Bytes> due) {
     Stream<RangeRequest> reads =
         Stream.concat(due.stream().map(RangeRequest::of), Stream.of(append().neighbor()));
     TxnResponse found = read(ReadMode.LINEARIZABLE, reads.toArray(RangeRequest[]::new));
@@ -102,13 +90,9 @@ public record DelayedElements(RecipeContext context, Queues queues, QueueKeys ke
             .mapToObj(index -> RecipeContext.range(found, index).kvs())
             .flatMap(List::stream)
             .toList();
-    if (elements.isEmpty()) {
-      // Others have served this queue. Looking for each old element would hold up the new ones.
-      delays.removeUnwatched();
-      return true;
-    }
     Bytes next = next(RecipeContext.range(found, due.size()));
-    return move(elements, index -> keys.movedAlone(next, index, elements.get(index)));
+    return elements.isEmpty()
+        || move(elements, index -> keys.movedAlone(next, index, elements.get(index)));
   }
 
   /**

@@ -121,13 +121,6 @@ final class IdleConsumers implements WatchListener {
     }
   }
 
-  /** Times an element that this instance has delayed, for a consumer that may come in time. */
-  synchronized void onDelayed(Bytes key, int valueBytes, Duration delay) {
-    delays.add(key, valueBytes, delay);
-    wakeFirst();
-    linger();
-  }
-
   private void linger() {
     Duration time = delays.isEmpty() ? LINGER : DELAYS_LINGER;
     if (end == null) {
@@ -197,7 +190,6 @@ final class IdleConsumers implements WatchListener {
       }
     }
     if (watch == null) {
-      delays.onWatchStarted();
       watch = backend.watch(RangeRequest.prefix(keys.prefix()).keys(), read.revision(), this);
     }
   }

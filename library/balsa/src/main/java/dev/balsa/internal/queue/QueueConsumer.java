@@ -147,8 +147,7 @@ public record QueueConsumer(RecipeContext context, Queues queues, QueueKeys keys
       Attempt<R> attempt, DelayedElements.@Nullable Counts tried, Deadline deadline)
       throws InterruptedException {
     Signal changed = new Signal();
-    IdleConsumers idle =
-        queues.withIdle(context.requests().backend(), keys, line -> line.add(changed));
+    IdleConsumers idle = queues.join(context.requests().backend(), keys, changed);
     try {
       if (tried != null && idle.isFirst(changed) && !idle.isWatching()) {
         idle.onEmpty(tried, /* readChanges= */ 0);

@@ -48,23 +48,16 @@ public final class QueueRecipe<T> implements DistributedQueue<T> {
     }
     Bytes value = encode(element);
     ExpiryLeases leases = requests.cluster().expiryLeases();
-    List<RequestOp> addition =
-        leases
-            .use(
-                requests,
-                delay,
-                timer -> {
-                  ExpiryLeases.Timer lease =
-                      Failures.naming(consumer.keys().prefix(), timer::await);
-                  List<RequestOp> writes = consumer.delayed().addition(value, delay, lease, 0);
-                  return requests
-                      .writeBlind(new TxnRequest(List.of(), writes, List.of()))
-                      .as(_ -> writes);
-                })
-            .await();
-    if (requests instanceof Requests) {
-      consumer.delayed().onSent(addition);
-    }
+    leases
+        .use(
+            requests,
+            delay,
+            timer -> {
+              ExpiryLeases.Timer lease = Failures.naming(consumer.keys().prefix(), timer::await);
+              List<RequestOp> writes = consumer.delayed().addition(value, delay, lease, 0);
+              return requests.writeBlind(new TxnRequest(List.of(), writes, List.of()));
+            })
+        .await();
   }
 
   private Bytes encode(T element) {

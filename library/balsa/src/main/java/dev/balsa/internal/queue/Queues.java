@@ -2,10 +2,10 @@ package dev.balsa.internal.queue;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.backend.Backend;
+import dev.balsa.internal.threads.Signal;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 
 /** The state that all queues of an instance share. Thread-safe. */
 public final class Queues {
@@ -18,10 +18,10 @@ public final class Queues {
   final AtomicLong delayedElements = new AtomicLong();
 
   /**
-   * Runs an action on the idle consumers of a queue, which cannot end meanwhile. It replaces those
-   * whose watch has failed, because the cause may be gone.
+   * Adds a consumer to the idle ones of a queue. It replaces those whose watch has failed, because
+   * the cause may be gone.
    */
-  IdleConsumers withIdle(Backend backend, QueueKeys keys, Consumer<IdleConsumers> action) {
+  IdleConsumers join(Backend backend, QueueKeys keys, Signal consumer) {
     return idleConsumers.compute(
         keys.prefix(),
         (_, known) -> {
@@ -29,7 +29,7 @@ public final class Queues {
               known == null || known.hasFailed()
                   ? new IdleConsumers(backend, keys, idleConsumers)
                   : known;
-          action.accept(idle);
+          idle.add(consumer);
           return idle;
         });
   }

@@ -149,13 +149,10 @@ public final class ReceivedElement<T> extends LeasedKey
     Function<PendingResult<?, ExpiryLeases.Timer>, Boolean> move =
         timer -> {
           ExpiryLeases.Timer lease = timer.awaitUninterruptibly();
-          List<RequestOp> addition = delayed.addition(element.value(), delay, lease, attempt());
+          TxnRequest request = removal(delayed.addition(element.value(), delay, lease, attempt()));
           beginRelease();
           try {
-            var response =
-                context.write(removal(addition), TxnResponse.class).awaitUninterruptibly();
-            delayed.onSent(addition);
-            return response.succeeded();
+            return context.write(request, TxnResponse.class).awaitUninterruptibly().succeeded();
           } catch (RejectedException rejected) {
             if (rejected.reason() != RejectedException.Reason.TOO_LARGE) {
               throw rejected;

@@ -28,9 +28,6 @@ final class ShortDelays {
       new TreeSet<>(Comparator.comparingLong(Element::dueNanos).thenComparingLong(Element::number));
   private long added;
 
-  /** When a watch began to report the elements that other instances move. */
-  private long watchStartNanos = Long.MAX_VALUE;
-
   ShortDelays(ApplicationThreads threads) {
     this.threads = threads;
     this.originNanos = threads.nanos();
@@ -56,18 +53,6 @@ final class ShortDelays {
     Element element = byKey.remove(key);
     if (element != null) {
       byTime.remove(element);
-    }
-  }
-
-  synchronized void onWatchStarted() {
-    watchStartNanos = nowNanos();
-  }
-
-  /** Forgets the elements that became due before a consumer of this instance was waiting. */
-  synchronized void removeUnwatched() {
-    long limitNanos = Math.min(watchStartNanos, nowNanos());
-    while (!byTime.isEmpty() && byTime.first().dueNanos() < limitNanos) {
-      remove(byTime.first().key());
     }
   }
 

@@ -196,8 +196,7 @@ class QueueDelaysTest {
         queue.put(7);
       }
       Delivery<Integer> first = isRedelivery ? queue.receive() : null;
-      CompletableFuture<Delivery<Integer>> waiting =
-          addition.name().endsWith("CONSUMER") ? null : consumer.async(consumed::receive);
+      CompletableFuture<Delivery<Integer>> waiting = consumer.async(consumed::receive);
       cluster.advance(ofMillis(random.nextInt(50, 3000)));
 
       Duration called = cluster.elapsed();
@@ -207,7 +206,7 @@ class QueueDelaysTest {
         case REDELIVERY, REDELIVERY_BY_CONSUMER -> first.redeliverAfter(delay);
       }
       Duration written = cluster.elapsed();
-      Delivery<Integer> delivery = waiting == null ? consumed.receive() : waiting.join();
+      Delivery<Integer> delivery = waiting.join();
 
       assertThat(cluster.elapsed())
           .as("%s with %s", addition, delay)
@@ -221,11 +220,13 @@ class QueueDelaysTest {
   void shortDelayIsNotEarlyOnFastClock() {
     cluster.setClockRate(1, 1.009);
     DistributedQueue<Integer> queue = cluster.member(1).queue("q", Integer.class);
+    var taken = cluster.member(1).async(() -> queue.take() + queue.take());
+    cluster.advance(ofSeconds(1));
     // Each put shares the lease of the first, so that only its own write precedes its delay.
     queue.put(0, ofMillis(999));
     Duration called = cluster.elapsed();
     queue.put(1, ofMillis(999));
-    cluster.member(1).async(() -> queue.take() + queue.take()).join();
+    taken.join();
     assertThat(cluster.elapsed()).isGreaterThanOrEqualTo(called.plusMillis(999));
   }
 

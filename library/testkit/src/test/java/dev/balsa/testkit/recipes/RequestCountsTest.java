@@ -264,39 +264,19 @@ class RequestCountsTest {
 
   @Test
   void shortDelayAllowsOnePercentForDrift() throws Exception {
-    first.queue().put("element", Duration.ofMillis(900));
     var taken = repeat(first, 1, each -> each.queue().take());
+    counts();
+    first.queue().put("element", Duration.ofMillis(900));
     cluster.advance(Duration.ofMillis(100));
     work.clear();
 
     // A clock that is 1% fast shows 909 ms when the delay has really elapsed.
-    cluster.advance(Duration.ofMillis(808));
+    // The event that starts the timer and the response to the put differ by up to a millisecond.
+    cluster.advance(Duration.ofMillis(807));
     assertThat(work).doesNotContainKey(Work.REQUESTS);
-    cluster.advance(Duration.ofMillis(2));
+    cluster.advance(Duration.ofMillis(4));
     assertThat(work).containsKey(Work.REQUESTS);
     taken.join();
-  }
-
-  @Test
-  void formerProducerReadsOnceForAllDelaysThatOthersHaveDelivered() throws Exception {
-    var others = repeat(last, 300, each -> each.queue().take());
-    repeat(first, 300, each -> each.queue().put("element", Duration.ofMillis(1))).join();
-    others.join();
-    counts();
-
-    var _ = repeat(first, 1, each -> each.queue().take());
-
-    assertThat(counts()).as("with the read of any take").isEqualTo(new Counts(0, 2, 1));
-  }
-
-  @Test
-  void consumerTimesItsOwnDelaysAlthoughEarlierOnesAreGone() throws Exception {
-    var others = repeat(last, 1, each -> each.queue().take());
-    first.queue().put("gone", Duration.ofMillis(1));
-    others.join();
-    first.queue().put("running", Duration.ofMillis(100));
-
-    assertThat(first.queue().poll(Duration.ofMillis(120))).isEqualTo("running");
   }
 
   @Test
