@@ -12,6 +12,8 @@ import dev.balsa.recipes.DistributedValue;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.MapChange;
+import dev.balsa.recipes.PartitionMembership;
+import dev.balsa.recipes.PartitionTask;
 import dev.balsa.recipes.Registration;
 import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
@@ -19,7 +21,9 @@ import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.recipes.MixedRun.Scene;
 import dev.balsa.testkit.recipes.MixedRun.Script;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -47,6 +51,7 @@ class MixedSeedsTest {
           MixedSeedsTest::election,
           MixedSeedsTest::lostRegistration,
           MixedSeedsTest::queue,
+          MixedSeedsTest::partitions,
           MixedSeedsTest::barrierAndLatch,
           MixedSeedsTest::lastingHolds);
 
@@ -260,6 +265,36 @@ class MixedSeedsTest {
     processed.add(sick.join() ? 0 : queue.take());
     assertThat(processed).as("each element is processed once").containsExactlyInAnyOrder(0, 1);
     assertThat(queue.size()).isZero();
+  }
+
+  /** The task of partition 0 is sick. Its instance has another, and so stays in the group. */
+  private static void partitions(Scene scene) throws Exception {
+    Set<Integer> running = new HashSet<>();
+    PartitionTask task =
+        (partition, _) -> {
+          scene.check(running.add(partition), "a partition has one task at a time");
+          try {
+            if (partition == 0) {
+              scene.misbehave();
+            }
+            scene.balsa.sleep(ofMinutes(10));
+          } finally {
+            running.remove(partition);
+          }
+        };
+    PartitionMembership sick = scene.balsa.partitions(scene.name, 4).join(task);
+    scene.soon("a task delays no other", () -> running.containsAll(Set.of(1, 2, 3)));
+    try (PartitionMembership next = scene.other.partitions(scene.name, 4).join((_, _) -> {})) {
+      var closed = scene.balsa.runAsync(sick::close);
+      scene.soon(
+          "a task keeps only its own partition",
+          () -> next.owned().keySet().containsAll(Set.of(1, 2, 3)));
+      scene.check(
+          !running.contains(0) || !next.owned().containsKey(0), "the next owner waits for a task");
+      closed.join();
+      scene.await(sick.terminated());
+      scene.soon("a partition moves when its task has returned", () -> next.owned().size() == 4);
+    }
   }
 
   private static void barrierAndLatch(Scene scene) throws Exception {
