@@ -962,7 +962,6 @@ class GuideSeedsTest {
   }
 
   @SeedTest(seeds = SEEDS)
-  @QuickTest
   void queue(SeedRun run) {
     test(
         run,

@@ -22,6 +22,7 @@ import dev.balsa.recipes.PartitionMembership;
 import dev.balsa.recipes.PartitionTask;
 import dev.balsa.testing.CampaignOnly;
 import dev.balsa.testing.CampaignPart;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testkit.SeededClusters;
 import dev.balsa.testkit.TestCluster;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @CampaignPart("recipes")
+@FaultsTest
 class PartitionsTest {
   private static final int LEASE_SECONDS = 10;
 

@@ -25,7 +25,6 @@ import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
-import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testkit.SeededClusters;
 import dev.balsa.testkit.TestCluster;
@@ -89,7 +88,6 @@ class QueueDelaysTest {
   @ParameterizedTest
   @MethodSource("seeds")
   @FaultsTest
-  @QuickTest
   void elementsAreNeitherEarlyNorLateNorLost(long seed) throws InterruptedException {
     SplittableRandom random = new SplittableRandom(seed);
     List<Balsa> instances = List.of(cluster.member(1), cluster.client(), cluster.etcdClient());
@@ -181,6 +179,7 @@ class QueueDelaysTest {
 
   @ParameterizedTest
   @EnumSource
+  @FaultsTest
   void waitingConsumerGetsShortDelayOnTime(Instance instance) throws InterruptedException {
     SplittableRandom random = new SplittableRandom(Seeds.FIRST);
     Balsa consumer = instance.of(cluster);
@@ -234,7 +233,6 @@ class QueueDelaysTest {
   @ParameterizedTest
   @MethodSource("seeds")
   @FaultsTest
-  @QuickTest
   void competingConsumersDeliverEachShortDelayOnceAndOnTime(long seed) throws Exception {
     SplittableRandom random = new SplittableRandom(seed);
     Map<Integer, Duration> due = new HashMap<>();

@@ -28,6 +28,7 @@ import dev.balsa.kv.responses.Response;
 import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedQueue;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testkit.SeededClusters;
 import dev.balsa.testkit.TestCluster;
@@ -50,6 +51,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks how much clients ask of the cluster for one round of each recipe. */
+@FaultsTest
 class RequestCountsTest {
   private static final Bytes PREFIX = Bytes.utf8("/recipe/");
   private static final int ROUNDS = 20;

@@ -11,6 +11,7 @@ import dev.balsa.codec.TypeToken;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.PartitionMembership;
 import dev.balsa.recipes.Transaction;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testkit.TestCluster;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -99,6 +100,7 @@ class TransactionBodyTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"member", "client", "etcd", "another instance", "compute"})
+  @FaultsTest
   void everyCallIsRejectedUnlessItIsLocal(String kind) throws Exception {
     try (TestCluster cluster = start()) {
       Balsa balsa =

@@ -2,6 +2,7 @@ package dev.balsa.lab.grading;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.FaultsTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -48,6 +49,7 @@ class DecisionsTest {
           Meena      ! 12//   ! 1
           +          ! 12//   ! 1
           """)
+  @FaultsTest
   void decisionLasts(String decision, String points, int doubts) throws Exception {
     assertThat(room.text("decisions.csv"))
         .contains("|S2 Tom Berg,,,,,tom.zip (S1 Tom Berg),\"open: the number is that of S1");
