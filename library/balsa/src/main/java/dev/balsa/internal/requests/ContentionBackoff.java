@@ -52,7 +52,8 @@ public final class ContentionBackoff {
    * own locks delays other calls on its key until their deadlines.
    *
    * Transactions have lines of their own, so that a body never delays a compute. A transaction joins
-   * one after a conflict, and for one attempt at a time (see Transactions).
+   * one after a conflict, and for one attempt at a time (see Transactions). A transaction can thus
+   * lose to its own process, so once it has signaled, it takes no part in the pause that it asks for.
    */
 
   /** Keys that share a slot forget each other's wins, which affects only fairness. */
@@ -159,7 +160,8 @@ public final class ContentionBackoff {
             "stopped waiting for earlier updates of this instance; it is safe to retry"
                 + ErrorContext.of(key));
       }
-      return pause(key).as(over -> new Permit(hasDeclined -> leave(id, first, hasDeclined)));
+      return (isTransaction ? Steps.done(false) : pause(key))
+          .as(over -> new Permit(hasDeclined -> leave(id, first, hasDeclined)));
     });
   }
 
@@ -199,7 +201,7 @@ public final class ContentionBackoff {
   }
 
   /** Waits while this process leaves a key to others. */
-  Steps<Boolean> pause(Bytes key) {
+  private Steps<Boolean> pause(Bytes key) {
     Win win = lastWin(key);
     long restNanos = win == null ? 0 : win.untilNanos() - threads.nanos();
     return restNanos > 0 ? sleep(restNanos) : Steps.done(false);
@@ -229,8 +231,16 @@ public final class ContentionBackoff {
       // An attempt out of turn may have lost to this process, which is no reason for it to pause.
       losses = hasHadTurn ? losses : 0;
       hasHadTurn = true;
+      awaitPause(key);
       attemptNanos = threads.nanos();
       return turn;
+    }
+
+    /** Waits while this process leaves a key to others, unless this call has signaled. */
+    void awaitPause(Bytes key) {
+      if (losses < SIGNAL_LOSSES) {
+        pause(key).await();
+      }
     }
 
     /** Records that the call has found nothing to write. */

@@ -414,7 +414,7 @@ public final class TransactionRequests implements StoreRequests {
     RangeResponse response = fetched.get(range);
     if (response == null) {
       if (revision == 0) {
-        cluster.backoff().pause(range.key()).await();
+        call.awaitPause(range.key());
       }
       try {
         response = cluster.range(range.at(revision)).await();

@@ -152,6 +152,30 @@ class UpdateLineTest {
     assertThat(transaction).isNotDone();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @FaultsTest
+  void transactionDoesNotStarveWhileItsInstanceKeepsComputing(boolean isClient) {
+    Balsa balsa = open(isClient);
+    cluster.slowDisk(1, ofMillis(10));
+    DistributedValue<Integer> value = balsa.value("v", Integer.class);
+    value.set(0);
+    var busy =
+        balsa.runAsync(() -> {
+          while (true) {
+            value.compute(n -> n + 1);
+          }
+        });
+    for (int i = 0; i < 3; i++) {
+      cluster.advance(ofSeconds(1));
+      balsa.runInTransaction(tx -> {
+        value.within(tx).set(value.within(tx).get() + 1);
+        cluster.advance(ofMillis(100));
+      });
+    }
+    assertThat(busy).isNotDone();
+  }
+
   /** Starts a slow transaction that increments one key, and also reads another. */
   private CompletableFuture<?> slowTransaction(Balsa balsa, DistributedMap<String, Integer> map) {
     return balsa.runAsync(() ->
