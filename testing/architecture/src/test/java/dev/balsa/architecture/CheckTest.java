@@ -140,6 +140,8 @@ final class CheckTest {
     assertThat(run(1, build.formatted(1)))
         .isEqualTo("BUILD FAILURE\nAll tests: 5 passed, 1 failed, 1 skipped\n");
     assertThat(run(0, ".mvn/with-verdict echo version")).isEqualTo("version\n");
+    // A total would count as a sign that tests have run.
+    assertThat(run(0, ".mvn/with-verdict sh -c 'echo 0 0 0 >>$BALSA_TEST_COUNTS'")).isEmpty();
   }
 
   private String check(int exitCode, String arguments) throws Exception {
