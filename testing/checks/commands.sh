@@ -24,10 +24,10 @@ tier() {
 }
 
 # built_tier PROFILE ANNOTATION [OPTION ...]: runs a tier without writing any class, so that it can run beside another one.
-built_tier() { tier "$2" ./mvnw test -fae "-P$1,built" "-DtempDir=surefire-$1" "-Dsurefire.reportNameSuffix=$1" "${@:3}"; }
+built_tier() { tier "$2" nice -n "${niceness:-0}" ./mvnw test -fae "-P$1,built" "-DtempDir=surefire-$1" "-Dsurefire.reportNameSuffix=$1" "${@:3}"; }
 
-# yielding COMMAND ...: leaves most of the CPU time to the tests that have real timers. A test may then take very long.
-yielding() { renice -n 10 -p $BASHPID >/dev/null && "$@" "$hour"; }
+# yielding built_tier ...: leaves most of the CPU time to the tests that have real timers. A test may then take very long.
+yielding() { niceness=10 "$@" "$hour"; }
 
 # Runs the lint tier with one copy of Error Prone, which would otherwise be loaded and compiled again for each module. Under
 # "bin/check changed", only the affected modules are compiled again, but the rules apply to all.

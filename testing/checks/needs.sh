@@ -8,7 +8,7 @@ provide() {
   for need in $1; do
     case $need in
       of:*) ;; # for bin/check changed
-      built) (flock 9 && { [ -e "$logs/built" ] || ./mvnw verify -Psystem,browser -DskipTests; } && touch "$logs/built") 9>"$logs/built.lock" ;;
+      built) (lock && { [ -e "$logs/built" ] || ./mvnw verify -Psystem,browser -DskipTests; } && touch "$logs/built") 9>"$logs/built.lock" ;;
       root) [ "$(id -u)" = 0 ] || missing root ;;
       /*) [ -e "$need" ] || missing "$need" ;;
       micromamba) command -v micromamba >/dev/null || missing micromamba ;;
@@ -36,6 +36,9 @@ provide() {
     esac || return
   done
 }
+
+# Locks file descriptor 9. macOS has no flock command.
+lock() { if command -v flock >/dev/null; then flock 9; else perl -MFcntl=:flock -e 'open(F, ">&=9") && flock(F, LOCK_EX) or die $!'; fi; }
 
 missing() { echo "This check needs $1." && return 1; }
 
