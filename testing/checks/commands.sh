@@ -9,12 +9,12 @@ hour=-Djunit.jupiter.execution.timeout.default=3600
 # tests COMMAND ...: runs Maven, which would also succeed if its selection matched no test.
 tests() { "$@" && { grep -aq ' passed, .* skipped$' "$log" || { echo 'FAIL No test ran.' && return 1; }; }; }
 
-# tier ANNOTATION COMMAND ...: runs Maven on the test classes of those modules that use an annotation, so that the others start no
+# tier NAME COMMAND ...: runs Maven on the test classes of those modules that use the tier's annotation, so that the others start no
 # JVM. Under "bin/check changed", it runs only the selected classes, which may have no test of the tier.
 tier() {
   local directory
   for directory in */src/test */*/src/test; do
-    if grep -rqw "@$1" "$directory"; then find "$directory" -name '*Test.java'; fi
+    if grep -rqiw "@${1#quick}Test" "$directory"; then find "$directory" -name '*Test.java'; fi
   done | if [ "$selection" ]; then grep -Fxf "$selection"; else cat; fi | sed 's,.*/src/test/java/,,' >"$work.classes"
   if [ -z "$selection" ]; then
     tests "${@:2}" "-Dsurefire.includesFile=$work.classes"
@@ -23,8 +23,10 @@ tier() {
   fi
 }
 
-# built_tier PROFILE ANNOTATION [OPTION ...]: runs a tier without writing any class, so that it can run beside another one.
-built_tier() { tier "$2" nice -n "${niceness:-0}" ./mvnw test -fae "-P$1,built" "-DtempDir=surefire-$1" "-Dsurefire.reportNameSuffix=$1" "${@:3}"; }
+# built_tier NAME [OPTION ...]: runs a tier without writing any class, so that it can run beside another one.
+built_tier() {
+  tier "$1" nice -n "${niceness:-0}" ./mvnw test -fae "-P$1,built" "-DtempDir=surefire-$1" "-Dsurefire.reportNameSuffix=$1" "${@:2}"
+}
 
 # yielding built_tier ...: leaves most of the CPU time to the tests that have real timers. A test may then take very long.
 yielding() { niceness=10 "$@" "$hour"; }
@@ -39,7 +41,7 @@ lint_tier() {
   fi
   "$(launcher/find-jdk.sh 25)/bin/javac" -d "$work" testing/style/SharedClassLoader.java || return
   selection='' MAVEN_OPTS="$(sed -n 's,.*<jvm.optimizing>\(.*\)</.*,\1,p' pom.xml) -Xmx2500m -Xms2500m -Xbootclasspath/a:$work ${MAVEN_OPTS:-}" \
-    tier LintTest ./mvnw verify -fae -Plint -Dmaven.compiler.forceLegacyJavacApi -Derrorprone.loader=-XDprocloader=SharedClassLoader "$@"
+    tier lint ./mvnw verify -fae -Plint -Dmaven.compiler.forceLegacyJavacApi -Derrorprone.loader=-XDprocloader=SharedClassLoader "$@"
 }
 
 # long_tests MODULES CLASSES [OPTION ...]: runs tests with the long effort and the seed of this run.

@@ -96,7 +96,7 @@ final class CheckTest {
     write(
         "testing/checks/table.txt",
         """
-        quick | merge | -      | Lists  | list() { cat "${1#*=}"; }; tier Test list
+        quick | merge | -      | Lists  | list() { cat "${1#*=}"; }; tier quick list
         extra | merge | of:top | Passes | echo ran extra
         """);
     run(0, "sh -c 'chmod +x mvnw && git init && git add -A'");
