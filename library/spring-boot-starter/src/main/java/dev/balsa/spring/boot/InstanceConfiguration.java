@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -121,18 +123,20 @@ class InstanceConfiguration {
 
   /**
    * After a signal, Spring waits for a start that is under way, and interrupts only a wait without
-   * a time limit.
+   * a time limit. So another thread does the timed wait, which ends when Balsa is closed.
    *
-   * @throws IllegalStateException if the JVM is shutting down
+   * @throws IllegalStateException if the signal has come before the wait
    */
   private static boolean waitUnlessExiting(Balsa balsa, Duration timeout)
       throws InterruptedException {
-    Thread hook = new Thread(Thread.currentThread()::interrupt, "balsa-startup-interrupt");
-    Runtime.getRuntime().addShutdownHook(hook);
+    var isReady = new FutureTask<>(() -> balsa.waitUntilReady(timeout));
+    Thread.ofPlatform().name("balsa-startup").daemon().start(isReady);
+    // Only the methods for hooks tell whether the JVM is shutting down.
+    Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
     try {
-      return balsa.waitUntilReady(timeout);
-    } finally {
-      Runtime.getRuntime().removeShutdownHook(hook);
+      return isReady.get();
+    } catch (ExecutionException failed) {
+      throw new CompletionException(failed.getCause());
     }
   }
 

@@ -26,8 +26,9 @@ class StartupSignalTest {
             Await.until(
                 "the start waits",
                 () ->
-                    Stream.of(main.getStackTrace())
-                        .anyMatch(frame -> frame.getMethodName().equals("waitUntilReady")));
+                    main.getState() != Thread.State.RUNNABLE
+                        && Stream.of(main.getStackTrace())
+                            .anyMatch(frame -> frame.getMethodName().equals("awaitCluster")));
             System.out.println("waiting for the cluster");
           });
       SpringApplication.run(Application.class, arguments);
