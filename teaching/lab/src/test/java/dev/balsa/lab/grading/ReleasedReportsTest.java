@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.lab.submission.GoldenLab;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Continues the grading in a report directory that a released build has written. */
 class ReleasedReportsTest {
@@ -39,6 +43,25 @@ class ReleasedReportsTest {
     room.list(Files.readString(room.list).replace('\n', '|') + "S9,Omar Khan,");
     assertThat(room.grade()).isEqualTo("12.5/7/9/5/11/11/2/0/13");
     assertThat(room.doubts()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "omar.zip, S7",
+    "omar.zip, ask the tutor",
+    "meena.zip, S8",
+    "meena.zip, S8 Omar Said"
+  })
+  void typedStudentStaysInADoubt(String upload, String student) throws Exception {
+    room.decide(upload, "student", student);
+    room.grade();
+    Map<Path, String> files = room.files();
+    room.grade();
+    assertThat(room.files()).isEqualTo(files);
+    assertThat(room.open())
+        .filteredOn(line -> line.get(5).startsWith(upload))
+        .map(List::getFirst)
+        .containsExactly(student);
   }
 
   @Test
