@@ -131,7 +131,9 @@ final class Matching {
                   .filter(each -> list.owners(each.upload().uploader()).contains(other))
                   .noneMatch(graded::sharesRunWith);
       boolean mayOwnAccount =
-          !owning.containsKey(other) && Names.confirms(other.name(), account.name());
+          !owning.containsKey(other)
+              && (Names.confirms(other.name(), account.name())
+                  || (isByNameAlone && Names.mayBeGarbled(other.name(), account.name())));
       if (!rows.contains(other) && (isOthers || mayOwnAccount)) {
         return new Doubtful(
             "the account fits %s, but the archive names %s"

@@ -40,6 +40,11 @@ final class Names {
     return initials.size() < words.size() && initials.stream().allMatch(unused::remove);
   }
 
+  /** Returns whether a wrong encoding of the list can be why two names differ. */
+  static boolean mayBeGarbled(String listed, String name) {
+    return !listed.matches("\\p{ASCII}*") && !name.matches("\\p{ASCII}*");
+  }
+
   static List<String> words(String name) {
     String plain = IGNORED.matcher(Normalizer.normalize(name, Normalizer.Form.NFKD)).replaceAll("");
     return SEPARATOR
