@@ -9,6 +9,7 @@ import dev.balsa.lab.grading.GradeSheet.Grade;
 import dev.balsa.lab.grading.Ledger.Cells;
 import dev.balsa.lab.grading.Row.Standing;
 import dev.balsa.lab.submission.Course;
+import dev.balsa.lab.submission.Printable;
 import dev.balsa.lab.submission.Student;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -77,6 +78,13 @@ final class Gradebook {
     decisions = new Decisions(directory.path().resolve(ReportDirectory.DECISIONS), list);
     credits = new Credits(list, ledger, decisions, course);
     list.entries().forEach(this::fill);
+    String label = ledger.earlierCourse().pointsLabel();
+    if (!label.equals(course.pointsLabel())) {
+      String notice =
+          "The uploads for '%s' now count for '%s'. Another assignment needs its own --reports."
+              .formatted(label, course.pointsLabel());
+      notices.add(Printable.of(notice, Result.TEXT_LENGTH_MAX));
+    }
   }
 
   private Verdict verdict(Entry row, Credit credit) {

@@ -52,7 +52,8 @@ public record Grading(
    * @param rows one per student, in the order of the class list, or else by section and number;
    *     empty if no upload names a student, or if the challenges cannot be replayed
    * @param unmatched the files that are no student's, safe to print on a terminal
-   * @param notices totals out of range, and the files of students without an archive; also safe
+   * @param notices totals out of range, files of students without an archive, a new label; also
+   *     safe
    * @param changes each grade that differs from the last run's, with the reason; also safe
    * @param doubts what the lecturer has yet to decide; empty without a class list
    */

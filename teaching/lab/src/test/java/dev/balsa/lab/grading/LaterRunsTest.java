@@ -198,6 +198,15 @@ class LaterRunsTest {
   }
 
   @Test
+  void newLabelIsReportedBecauseItMayBeAnotherAssignment() throws Exception {
+    room.grade();
+    assertThat(room.err).doesNotContain("now count");
+    room.profile += "\npoints-label = Lab 5";
+    room.grade();
+    assertThat(room.err).contains("The uploads for 'Raft lab' now count for 'Lab 5'", "--reports");
+  }
+
+  @Test
   void lateCopyIsADoubtForBothAndChangesNoGrade() throws Exception {
     room.list("Student,ID,SIS User ID,Section|\"Rao, Asha\",11,S1,A|\"Berg, Tom\",12,S2,A");
     byte[] archive = room.download.remove("asha.zip");
