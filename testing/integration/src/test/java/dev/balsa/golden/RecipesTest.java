@@ -218,8 +218,11 @@ final class RecipesTest {
   void writesTheRecordedShortDelays() throws Exception {
     try (TestCluster cluster = new TestCluster(1, 1)) {
       Balsa balsa = cluster.member(1);
+      cluster.leader();
+      var waiting = balsa.async(balsa.queue("delivered", Long.class)::receive);
+      cluster.advance(Duration.ofMillis(100));
       balsa.queue("delivered", Long.class).put(1L, Duration.ofMillis(50));
-      balsa.queue("delivered", Long.class).receive();
+      waiting.join();
       balsa.queue("retried", Long.class).put(2L);
       balsa.queue("retried", Long.class).receive().redeliverAfter(Duration.ofMillis(750));
       balsa.queue("delayed", Long.class).put(3L, Duration.ofMillis(500));
