@@ -26,6 +26,7 @@ final class CheckTest {
       strict  | night | -      | Fails  | . ./strict.sh
       seeded  | -     | -      | Passes | echo "$seed $MAVEN_ARGS"
       reader  | -     | -      | Waits  | read_pipe() { read -r word <pipe; [ "$word" = ok ]; }; read_pipe &
+      early   | -     | -      | Passes | true &
       writer  | -     | -      | Passes | write_pipe() { echo "$1" >pipe; }; write_pipe
       """;
 
@@ -80,7 +81,7 @@ final class CheckTest {
   @Test
   void checkWithAnAmpersandRunsBesideTheNextAndStillCounts() throws Exception {
     run(0, "mkfifo pipe");
-    assertThat(check(0, "reader writer -- ok")).endsWith("\n2 passed, 0 failed, 0 skipped\n");
+    assertThat(check(0, "reader early writer -- ok")).endsWith("\n3 passed, 0 failed, 0 skipped\n");
     assertThat(check(1, "reader writer -- wrong")).contains("not passed: bin/check reader\n");
   }
 
