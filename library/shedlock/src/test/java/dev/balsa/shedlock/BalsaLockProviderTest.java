@@ -137,6 +137,7 @@ class BalsaLockProviderTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @FaultsTest
   void aClientHoldsExtendsAndUnlocks(boolean isEtcd) {
     var client = new BalsaLockProvider(isEtcd ? cluster.etcdClient() : cluster.client());
     SimpleLock lock = lock(client, MINUTE, ZERO).orElseThrow();
@@ -230,6 +231,7 @@ class BalsaLockProviderTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @FaultsTest
   void anUnlockThatHasBegunOrFollowsTheInterruptFinishesDuringClose(boolean hasMinimum) {
     for (int micros = -1; micros < 3000; micros += 300) {
       Balsa client = cluster.client();

@@ -12,6 +12,7 @@ import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.Registration;
+import dev.balsa.testing.FaultsTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,6 +30,7 @@ class ErrorMessagesTest {
   private static final String SECRET = "s3cr3t";
 
   @Test
+  @FaultsTest
   void failuresOfAClientNameTheStructure(TestCluster cluster) {
     Balsa client = cluster.client();
     client.counter("other").add(1);

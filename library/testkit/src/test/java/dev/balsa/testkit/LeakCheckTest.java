@@ -7,12 +7,14 @@ import dev.balsa.core.Bytes;
 import dev.balsa.internal.BalsaInstance;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.testing.FaultsTest;
 import java.lang.reflect.Field;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@FaultsTest
 class LeakCheckTest {
   private final TestCluster cluster = new TestCluster(1, 1);
 

@@ -83,6 +83,7 @@ class RateLimitTest {
         "/balsa/members",
         "/balsa/explain"
       })
+  @FaultsTest
   void operationalPathsAreExemptFromRateLimit(String page) {
     try (TestServer served = serve(QUICK.withRequests(1, 1));
         RawHttp http = served.connect()) {
@@ -157,6 +158,7 @@ class RateLimitTest {
   }
 
   @Test
+  @FaultsTest
   void metricsReportTotalsWithoutClientNames() {
     try (TestServer served = serve(TWO);
         RawHttp http = served.connect()) {

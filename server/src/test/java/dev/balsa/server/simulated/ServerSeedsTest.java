@@ -16,7 +16,6 @@ import dev.balsa.simulator.plan.Fault;
 import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
-import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.Seeds;
 import java.util.EnumMap;
 import java.util.List;
@@ -62,7 +61,6 @@ class ServerSeedsTest {
   @ParameterizedTest
   @ValueSource(longs = 8468364270021L) // A watch with prev_kv starts at the compaction revision.
   @MethodSource("seeds")
-  @QuickTest
   void clusterBehavesLikeOneServer(long seed) {
     try (SimulatedServers cluster = cluster(seed)) {
       run(cluster);

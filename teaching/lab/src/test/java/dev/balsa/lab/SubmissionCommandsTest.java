@@ -13,6 +13,7 @@ import dev.balsa.lab.submission.Student;
 import dev.balsa.lab.transcript.Assignment;
 import dev.balsa.server.ExitCode;
 import dev.balsa.testing.BrowserTest;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Prerequisites;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -138,6 +139,7 @@ class SubmissionCommandsTest {
   /** A byte order mark with CRLF, Windows-1252, UTF-16, and a truncated UTF-8 sequence. */
   @ParameterizedTest
   @ValueSource(strings = {"efbbbf610d0a", "636166e90d0a", "fffe61000d000a00", "61e282"})
+  @FaultsTest
   void gradingCopiesTheStudentsBytes(String hex) throws IOException {
     byte[] bytes = HexFormat.of().parseHex(hex);
     Path work = LabFixtures.directory(directory.resolve("work"), LabFixtures.ASHA, 0);
@@ -179,6 +181,7 @@ class SubmissionCommandsTest {
   }
 
   @Test
+  @FaultsTest
   void nameIsCorrectedFreelyAndANumberAtAStatedCost() throws Exception {
     String dir = LabFixtures.directory(directory, LabFixtures.ASHA, 0).toString();
     assertThat(lab("init", "--dir", dir, "--name", "Asha Rau", "--section", "C")).isZero();

@@ -10,6 +10,7 @@ import dev.balsa.codec.Codec;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedQueue;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /** Runs the contracts that need no real threads on the instances of the test kit. */
+@FaultsTest
 class TestKitTest {
   abstract static class Simulated implements DecodingContract, AsyncContract {
     final TestCluster cluster = new TestCluster(3, Seeds.FIRST);

@@ -16,7 +16,6 @@ import dev.balsa.recipes.MapChange;
 import dev.balsa.recipes.NearCache;
 import dev.balsa.testing.CampaignPart;
 import dev.balsa.testing.FaultsTest;
-import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.Seeds;
 import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.RecipeRun.Program;
@@ -136,7 +135,6 @@ class DataSeedsTest {
   /** Each transaction claims the first free number, so it depends only on an absent key. */
   @ParameterizedTest
   @MethodSource(RecipeRun.SEEDS)
-  @QuickTest
   void transactions(long seed) {
     try (RecipeRun run = new RecipeRun(seed)) {
       Sequence places = new Sequence();

@@ -385,6 +385,7 @@ class QueueDelaysTest {
   }
 
   @Test
+  @FaultsTest
   void longQueueOnEtcdKeepsItsOrderWhileOthersUseIt() throws InterruptedException {
     DistributedQueue<Integer> own = cluster.etcdClient().queue("q", Integer.class);
     DistributedQueue<Integer> other = cluster.member(1).queue("q", Integer.class);
@@ -408,6 +409,7 @@ class QueueDelaysTest {
 
   @ParameterizedTest
   @EnumSource(names = {"CLIENT", "ETCD_CLIENT"})
+  @FaultsTest
   void workOfConsumerDoesNotGrowWithDelayedElements(Instance instance) throws Exception {
     Map<Work, Long> work = new EnumMap<>(Work.class);
     var meter =

@@ -134,6 +134,7 @@ class UpdateLineTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @FaultsTest
   void transactionThatKeepsLosingDelaysNoOtherUpdate(boolean isClient) {
     Balsa balsa = open(isClient);
     DistributedValue<Integer> value = balsa.value("v", Integer.class);
@@ -244,6 +245,7 @@ class UpdateLineTest {
   /** With this many keys, any fixed set of shared lines would make the calls wait in a cycle. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @FaultsTest
   void functionsThatDrawIdsDoNotWaitForOtherKeys(boolean isClient) {
     Balsa balsa = open(isClient);
     List<CompletableFuture<Integer>> calls = new ArrayList<>();

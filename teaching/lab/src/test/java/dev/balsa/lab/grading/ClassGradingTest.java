@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.lab.LabCommand;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -38,6 +39,7 @@ class ClassGradingTest {
 
   @ParameterizedTest
   @EnumSource
+  @FaultsTest
   void everyStudentGetsTheRightPointsAndNoFileIsLost(DrawnClass.Platform platform)
       throws Exception {
     DrawnClass drawn =

@@ -117,6 +117,7 @@ class DecisionsTest {
   }
 
   @Test
+  @FaultsTest
   void unusableDecisionsStopTheRun() throws Exception {
     Path file = room.reports.resolve("decisions.csv");
     room.decide("tom.zip", "decision", "yes");

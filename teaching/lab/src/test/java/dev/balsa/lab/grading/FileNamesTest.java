@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.balsa.lab.submission.Course;
 import dev.balsa.lab.submission.Student;
+import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -77,6 +78,7 @@ class FileNamesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "directory = {id}\narchive = {id}", "archive = {name}.{id}"})
+  @FaultsTest
   void directoriesAndArchives(String profile) throws IOException {
     Course course = Course.read(Files.writeString(directory.resolve("profile"), profile));
     List<Student> students = draw(1_000);

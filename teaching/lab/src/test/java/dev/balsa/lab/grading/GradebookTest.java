@@ -12,6 +12,7 @@ import dev.balsa.lab.submission.Inspection;
 import dev.balsa.lab.submission.Quiz;
 import dev.balsa.lab.submission.Step;
 import dev.balsa.lab.submission.Student;
+import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -62,6 +63,7 @@ class GradebookTest {
         "Email,Student name|7@example.org,Tom|4200@example.org,RAO ASHA",
         "ID,Name|7,\"Berg,|Tom\"|4200,Asha Rao|,Average|Total,2|Signature,Dr. Wu"
       })
+  @FaultsTest
   void findsTheStudentsInOrdinaryLists(String list) throws Exception {
     for (byte[] saved :
         List.of(

@@ -3,6 +3,7 @@ package dev.balsa.lab.grading;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.FaultsTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that grades stay right while the list, the downloads and the decisions change. */
+@FaultsTest
 class LaterRunsTest {
   private static final String LIST = "SRN,Name,Raft lab|S1,Asha Rao,%s|S2,Tom Berg,%s";
 

@@ -3,6 +3,7 @@ package dev.balsa.lab.grading;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.FaultsTest;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,7 @@ class MatchingTest {
           Lab_meenaiyer_attempt_2026-01-05-10-00-00_a.zip ! 77 ! Meena      ! //
           1-2 - Meena S Iyer - Jan 5, 2026 1000 AM/a.zip ! 77 ! Nickname    ! 0/0/5
           """)
+  @FaultsTest
   void accountOrNumberAndNameDecide(String path, String number, String name, String points)
       throws Exception {
     Classroom room = new Classroom(directory, LIST);
