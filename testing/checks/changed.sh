@@ -30,6 +30,10 @@ readers_of() {
 
 # with_dependents MODULE ...: the two profiles add the dependencies that only their tests have.
 with_dependents() {
-  ./mvnw validate -Psystem,browser -pl "$(IFS=, && echo "$*")" --also-make-dependents -Dorg.slf4j.simpleLogger.defaultLogLevel=info |
-    sed -n 's:^\[INFO] *from \(.*\)/pom.xml$:\1:p;/^\[ERROR]/w /dev/stderr'
+  local output module
+  output=$(./mvnw validate -Psystem,browser -pl "$(IFS=, && echo "$*")" --also-make-dependents -Dorg.slf4j.simpleLogger.defaultLogLevel=info) ||
+    { echo "$output" >&2 && return 1; }
+  # Maven names the POM of each module by its whole path, except for the first.
+  echo "$@"
+  for module in $all; do if grep -q " from .*/$module/pom.xml$" <<<"$output"; then echo "$module"; fi; done
 }

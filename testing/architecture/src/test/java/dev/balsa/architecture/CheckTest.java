@@ -89,7 +89,7 @@ final class CheckTest {
   void changedRunsTheTestsOfTheChangedModulesAndTheirDependents() throws Exception {
     write("pom.xml", "<module>base</module>\n<module>top</module>\n<module>other</module>\n");
     write(".gitignore", "target\nout\nerr\n");
-    write("mvnw", "#!/bin/sh\nprintf '[INFO]   from %s/pom.xml\\n' base top\n");
+    write("mvnw", "#!/bin/sh\nprintf '[INFO]   from %s\\n' pom.xml $PWD/top/pom.xml\n");
     write("base/src/test/java/BaseTest.java", "@Test");
     write("top/src/test/java/TopTest.java", "@Test");
     write("other/src/test/java/OtherTest.java", "@Test \"docs/guide.md\"");
